@@ -1,6 +1,7 @@
 package controllers
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -18,8 +19,10 @@ import (
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/desired"
 	"github.com/posnet/posnet/hack/testing/golden"
+	"github.com/posnet/posnet/internal/advice"
 	"github.com/posnet/posnet/internal/service/delivery"
 	"github.com/posnet/posnet/pkg/files/tokenfile"
+	"github.com/posnet/posnet/pkg/program/termination"
 )
 
 func TestRemovingAnExportAndAWebhookDeletesOnlyWhatHoldsNoData(t *testing.T) {
@@ -124,7 +127,7 @@ func TestAnExportThatIsSeenCrashedTwiceIsFailingAndNamesItsSecret(t *testing.T) 
 	t.Parallel()
 	w := newCurrentBooks(t)
 	for range 2 { // a crash from which it has recovered does not count
-		w.crash(exportName, "connect to the database: password authentication failed")
+		w.fail(exportName, termination.With(errors.New("password authentication failed"), termination.Reason{Code: termination.NoDatabase}))
 		w.wait(15 * time.Second)
 		w.wait(0)
 		w.wantBooks(v1alpha1.ReasonCurrent, "")
@@ -232,9 +235,12 @@ func TestAFailingExportNamesFieldsAndNoPassword(t *testing.T) {
 	w.reports[exportName] = func(s *delivery.Status) { s.Stuck, s.Problem = true, "cannot connect to `database=secret@db/books`" }
 	wantFailing("`database=[hidden]@db/books`")
 
+	w.crash(exportName, "no host secret@db") // as release 0.11.0 ends
+	wantFailing("no host [hidden]@db")
+
 	w.first = 40
-	w.crash(exportName, "--from 1: no node has that block; ask another with --node: an archive pod")
-	wantFailing("spec.exports[].from 1: no node has that block; to continue at block 40")
+	w.fail(exportName, advice.ForOldBlocks(errors.New("--from 1: no block at secret@db"), ""))
+	wantFailing("spec.exports[].from 1: no block at [hidden]@db; to continue at block 40")
 	w.wantBooks(v1alpha1.ReasonFailing, "spec.storage.archives")
 
 	w.putSecret("database", map[string]string{"url": "postgres://db"})

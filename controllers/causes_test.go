@@ -1,6 +1,7 @@
 package controllers
 
 import (
+	"errors"
 	"strings"
 	"testing"
 
@@ -12,6 +13,7 @@ import (
 	"github.com/posnet/posnet/controllers/internal/view"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
+	"github.com/posnet/posnet/pkg/program/termination"
 )
 
 func TestTheCauseOfACrashIsWhatTheProgramSaidLast(t *testing.T) {
@@ -20,6 +22,7 @@ func TestTheCauseOfACrashIsWhatTheProgramSaidLast(t *testing.T) {
 		"{\"level\":\"info\"}\nposnet: open the database: it is damaged\n":   "container node ended: posnet: open the database: it is damaged",
 		"panic: index out of range\n\ngoroutine 1 [running]:\nmain.main()\n": "container node ended: panic: index out of range",
 		"{\"level\":\"info\"}\n": "ended with exit code 1; kubectl logs --previous web-2 -c node shows why",
+		termination.Message(termination.With(errors.New("full"), termination.Reason{Code: termination.NoRoom})): "spec.storage.size)",
 	} {
 		v := &view.Pod{Pod: &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Name: "web-2"}, Status: corev1.PodStatus{ContainerStatuses: []corev1.ContainerStatus{{
 			Name:                 desired.NodeContainer,

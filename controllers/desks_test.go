@@ -1,6 +1,7 @@
 package controllers
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 	"testing"
@@ -17,6 +18,7 @@ import (
 	"github.com/posnet/posnet/controllers/internal/kube"
 	"github.com/posnet/posnet/hack/testing/golden"
 	"github.com/posnet/posnet/pkg/files/tokenfile"
+	"github.com/posnet/posnet/pkg/program/termination"
 )
 
 // Two addresses with valid checksums.
@@ -241,7 +243,7 @@ func TestAFailingDeskNamesFieldsAndAffectsNoOtherCondition(t *testing.T) {
 	w.crash(deskName, "--address-book: line 2 has no address")
 	w.wait(0)
 	w.wantDesks(v1alpha1.ReasonFailing, "spec.desks[].addressBookConfigMap: line 2")
-	w.crash(deskName, `unknown command "desk" for "posnet"`)
+	w.fail(deskName, termination.With(errors.New("no desk"), termination.Reason{Code: termination.UnknownUsage}))
 	w.wait(0)
 	w.wantDesks(v1alpha1.ReasonFailing, "set spec.image")
 	w.edit(func(n *v1alpha1.PoSNetwork) { n.Spec.Desks[0].TokenSecret = "database" })

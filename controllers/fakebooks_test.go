@@ -1,7 +1,9 @@
 package controllers
 
 import (
+	"cmp"
 	"context"
+	"errors"
 	"slices"
 	"strings"
 	"testing"
@@ -17,6 +19,7 @@ import (
 	"github.com/posnet/posnet/controllers/desired"
 	"github.com/posnet/posnet/controllers/internal/view"
 	"github.com/posnet/posnet/internal/service/delivery"
+	"github.com/posnet/posnet/pkg/program/termination"
 )
 
 const (
@@ -133,10 +136,17 @@ func (w *booksCluster) setContainer(name string, status corev1.ContainerStatus) 
 	w.must(w.api.Status().Update(w.t.Context(), pod))
 }
 
-// crash ends the container of a pod with an error.
+// crash ends the container of a pod with an error that has no code.
 func (w *booksCluster) crash(name, message string) {
 	w.t.Helper()
-	ended := &corev1.ContainerStateTerminated{ExitCode: 1, Message: "posnet: " + message + "\n"}
+	w.fail(name, errors.New(message))
+}
+
+// fail ends the container of a pod as posnet does after an error.
+func (w *booksCluster) fail(name string, err error) {
+	w.t.Helper()
+	message := cmp.Or(termination.Message(err), "posnet: "+err.Error()+"\n")
+	ended := &corev1.ContainerStateTerminated{ExitCode: 1, Message: message}
 	w.setContainer(name, corev1.ContainerStatus{State: corev1.ContainerState{Terminated: ended}})
 }
 

@@ -251,7 +251,7 @@ func TestAFailedRestoreIsNeverRolledBackAndFollowsACorrectedSpec(t *testing.T) {
 			w.setRestore(w.genesis.Hash().String())
 			w.run(4, time.Second)
 			w.initContainers(corev1.ContainerState{
-				Terminated: &corev1.ContainerStateTerminated{ExitCode: 1, Message: "posnet: access denied: check the environment"},
+				Terminated: &corev1.ContainerStateTerminated{ExitCode: 1, Message: "posnet: access denied: check AWS_ACCESS_KEY_ID"},
 			})
 			w.run(3, time.Hour)
 			w.wantStalled(v1alpha1.ReasonRestoreFailed, "pod demo-0", "access denied", "spec.restore.credentialsSecret",

@@ -1,6 +1,7 @@
 package controllers
 
 import (
+	"errors"
 	"fmt"
 	"testing"
 	"time"
@@ -9,7 +10,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/posnet/posnet/api/v1alpha1"
-	"github.com/posnet/posnet/internal/service/delivery"
+	"github.com/posnet/posnet/pkg/program/termination"
 )
 
 func (w *booksCluster) setAssets(assets ...string) {
@@ -56,7 +57,7 @@ func TestAWebhookThatHasRunWithoutAssetsKeepsPOS(t *testing.T) {
 		"its Deployment": loseDeployment,
 		"both":           func(w *storedCluster) { loseClaim(w); loseDeployment(w) },
 		"its cursor file": func(w *storedCluster) {
-			w.crash(webhookName, delivery.NeedsAssets)
+			w.fail(webhookName, termination.With(errors.New("no assets"), termination.Reason{Code: termination.NeedsAssets}))
 			w.wait(0)
 			w.wait(5 * time.Minute)
 		},

@@ -8,11 +8,18 @@ import (
 
 	"github.com/posnet/posnet/node/httpapi/api"
 	"github.com/posnet/posnet/node/httpapi/client"
+	"github.com/posnet/posnet/pkg/program/termination"
 )
 
 // AskForOldBlocks is the advice for a reader of blocks that its nodes have pruned.
 const AskForOldBlocks = "ask another with --node: an archive pod (Service NAME-archive), " +
 	"or a node that 'posnet archive restore' has filled from the backup"
+
+// ForOldBlocks is the error that ends a reader of blocks that its nodes have pruned. otherwise follows [AskForOldBlocks].
+func ForOldBlocks(cause error, otherwise string) error {
+	err := fmt.Errorf("%w; %s%s", cause, AskForOldBlocks, otherwise)
+	return termination.With(err, termination.Reason{Code: termination.BlocksPruned, Cause: cause.Error()})
+}
 
 // AddTo adds to an error how to fix it, if nothing accepts a connection or the node does not know the request.
 func AddTo(err error) error {

@@ -13,20 +13,16 @@ var (
 	addressInText = regexp.MustCompile(`\bpos1[a-z0-9]{58}\b`)
 	// amountInText matches what precedes an amount, its whole part, and its fraction with the asset.
 	amountInText = regexp.MustCompile(`(^|[ (])(\d{4,})((?:\.\d+)? (?:POS|\w+\.\d+\.\d+))\b`)
-	// neededInText matches the second amount of a node's refusal, which does not repeat the asset.
-	neededInText = regexp.MustCompile(`( and needs )(\d{4,})()`)
 )
 
 // WithSeparators separates the thousands of the amounts in a text, up to a quotation such as a memo.
 func WithSeparators(text string) string {
 	own, _, _ := strings.Cut(text, `"`)
 	quoted := text[len(own):]
-	for _, amount := range []*regexp.Regexp{amountInText, neededInText} {
-		own = amount.ReplaceAllStringFunc(own, func(written string) string {
-			match := amount.FindStringSubmatch(written)
-			return match[1] + assets.Grouped(match[2]) + match[3]
-		})
-	}
+	own = amountInText.ReplaceAllStringFunc(own, func(written string) string {
+		match := amountInText.FindStringSubmatch(written)
+		return match[1] + assets.Grouped(match[2]) + match[3]
+	})
 	return own + quoted
 }
 

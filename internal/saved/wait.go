@@ -124,16 +124,13 @@ func (r *restoration) restoreFailure(s *Status) error {
 		return nil
 	}
 
-	failure := s.Conditions[i]
-	remedy := "Correct that, and repeat this command. It takes --credentials, --identity, --since and --recovery."
-	switch block := r.file.Block; {
-	case strings.Contains(failure.Message, "--trust-hash") && block.Hash != "" && r.TrustHash == "":
-		remedy = fmt.Sprintf("The file has the hash of block %d. Repeat this command with --trust-hash %s, and with "+
-			"--since %[1]d if it began at a later snapshot.", block.Height, block.Hash)
-	case strings.Contains(failure.Message, "--recovery"):
-		remedy = "If a recovery was adopted after the file was saved, repeat this command with --recovery and its file."
+	remedy := "Correct that, and repeat this command. It takes --credentials, --identity and --since, " +
+		"and --recovery for a recovery that was adopted after the file was saved."
+	if block := r.file.Block; block.Hash != "" && r.TrustHash == "" {
+		remedy += fmt.Sprintf("\nIf it asks for a trusted hash: the file has that of block %d. Add --trust-hash %s, and "+
+			"--since %[1]d if the restore began at a later snapshot.", block.Height, block.Hash)
 	}
-	return fmt.Errorf("%s\n%s", failure.describe(), remedy)
+	return fmt.Errorf("%s\n%s", s.Conditions[i].describe(), remedy)
 }
 
 // planCommand is the command that continues the chain after the restored block.

@@ -73,7 +73,7 @@ func (h *heldAsset) mint(amount uint64) error {
 
 func (h *heldAsset) subtract(amount uint64) error {
 	if h.Amount < amount {
-		return chain.Refuse(chain.RefusedBalance, "%s has %s %s and needs %s",
+		return chain.Refuse(chain.RefusedBalance, "%s has %s %s and needs %s %[3]s",
 			h.account, h.format(h.Amount), h.name(), h.format(amount))
 	}
 	h.Amount -= amount

@@ -72,7 +72,7 @@ func (d *debit) refusal(has supply, reserved uint64) error {
 		units = func(amount uint64) string { return chain.FormatAmountFixed(amount, has.asset.Decimals) }
 	}
 
-	refusal := chain.Refuse(has.short, "%s has %s %s and needs %s", d.account, units(has.amount), name, units(d.amount))
+	refusal := chain.Refuse(has.short, "%s has %s %s and needs %s %[3]s", d.account, units(has.amount), name, units(d.amount))
 	switch has.short {
 	case chain.RefusedFrozen:
 		refusal = frozen(d.account, "give", d.asset, has.asset)

@@ -17,8 +17,8 @@ var flagSynonyms = map[string]string{"name": "once", "currency": "asset", "messa
 
 // unknownCommand is the error of a word that is no subcommand of a group.
 func unknownCommand(group *cobra.Command, typed string) error {
-	return fmt.Errorf("unknown command %q for %q; %s%s", typed, group.CommandPath(), seeHelp(group),
-		didYouMean(similarCommands(group, strings.ToLower(typed))))
+	return unknownUsage(fmt.Errorf("unknown command %q for %q; %s%s", typed, group.CommandPath(), seeHelp(group),
+		didYouMean(similarCommands(group, strings.ToLower(typed)))))
 }
 
 // similarCommands returns the quoted paths of the commands that a word may mean. It prefers those of the group, but also

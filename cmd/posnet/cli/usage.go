@@ -11,6 +11,7 @@ import (
 
 	"github.com/posnet/posnet/pkg/files/textfile"
 	"github.com/posnet/posnet/pkg/program/flagvalue"
+	"github.com/posnet/posnet/pkg/program/termination"
 )
 
 // explainErrors replaces cobra's errors in every command below cmd: cobra counts arguments without naming them, and shows help for
@@ -44,11 +45,16 @@ func wrongFlag(c *cobra.Command, err error) error {
 		return unknownCommand(c, words[0])
 	}
 
-	var similar []string
 	if unknown, ok := errors.AsType[*pflag.NotExistError](err); ok && unknown.GetSpecifiedShortnames() == "" {
-		similar = similarFlags(c, unknown.GetSpecifiedName())
+		similar := similarFlags(c, unknown.GetSpecifiedName())
+		return unknownUsage(fmt.Errorf("%w; %s%s", err, seeHelp(c), didYouMean(similar)))
 	}
-	return fmt.Errorf("%w; %s%s", ExplainFlag(err), seeHelp(c), didYouMean(similar))
+	return fmt.Errorf("%w; %s", ExplainFlag(err), seeHelp(c))
+}
+
+// unknownUsage marks the error for a command or a flag that this release lacks.
+func unknownUsage(err error) error {
+	return termination.With(err, termination.Reason{Code: termination.UnknownUsage})
 }
 
 // explainFirstWord replaces cobra's error if the first word of args is no command of root. cobra returns that before

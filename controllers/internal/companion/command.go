@@ -12,6 +12,7 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/pkg/program/termination"
 )
 
 const (
@@ -102,10 +103,6 @@ var flagName = regexp.MustCompile(`--[a-z][-a-z]*|\b[A-Z][A-Z_]+\b`)
 // WithFields rewrites the error of a program for the owner of a network, who sets fields and not flags. fields has the
 // field below path for each flag and variable. The result is one line of limited length.
 func WithFields(message, path string, fields map[string]string) string {
-	if strings.Contains(message, "unknown flag") {
-		return clip(message) // the image is too old, and no field has to change
-	}
-
 	message = flagName.ReplaceAllStringFunc(OneLine(message), func(flag string) string {
 		if field, known := fields[flag]; known {
 			return path + field
@@ -113,6 +110,14 @@ func WithFields(message, path string, fields map[string]string) string {
 		return flag
 	})
 	return clip(strings.TrimPrefix(message, "posnet: "))
+}
+
+// ProblemWithFields is [WithFields] for the Problem of a state. It has no remedy that only suits a command line.
+func (s State) ProblemWithFields(path string, fields map[string]string) string {
+	if s.Reason.Code == termination.UnknownUsage {
+		return clip(s.Problem) // the image is too old, and no field has to change
+	}
+	return WithFields(cmp.Or(s.Reason.Cause, s.Problem), path, fields)
 }
 
 // OneLine joins the lines of an error, without those that repeat the one before. A database driver writes one for each attempt.

@@ -38,6 +38,7 @@ import (
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/desired"
 	"github.com/posnet/posnet/controllers/internal/preflight"
+	"github.com/posnet/posnet/pkg/program/termination"
 )
 
 // FilesDir is where a pod finds [Spec].Files.
@@ -115,6 +116,8 @@ type Resources struct {
 type State struct {
 	// Problem is why it does not run as declared, and will not unless someone acts.
 	Problem string
+	// Reason has the code of Problem, if that is the end of a program that has given one.
+	Reason termination.Reason
 	// Waits is why it does not run yet.
 	Waits string
 	// Host is the IP address of a running pod that has the present Spec and Secrets; empty if there is none.

@@ -13,6 +13,7 @@ import (
 	"github.com/posnet/posnet/controllers/desired"
 	"github.com/posnet/posnet/controllers/internal/podfailure"
 	"github.com/posnet/posnet/controllers/internal/problem"
+	"github.com/posnet/posnet/pkg/program/termination"
 )
 
 const (
@@ -22,9 +23,6 @@ const (
 	// and reports why itself.
 	recoveryPeriod = 20 * time.Second
 )
-
-// unknownUsage is the error of a release that lacks a command or a flag.
-var unknownUsage = regexp.MustCompile(`^posnet: unknown (command|flag)`)
 
 // ResourcesField names in a message where the owner sets the requests and limits of a companion.
 const ResourcesField = "resources of its podTemplate"
@@ -54,7 +52,7 @@ func podState(pod *corev1.Pod, now time.Time) State {
 
 	recovered := c.Ready || c.State.Running != nil && now.Sub(c.State.Running.StartedAt.Time) >= recoveryPeriod
 	if crash := terminationMessage(pod); crash != "" && !recovered {
-		return State{Problem: crash}
+		return State{Problem: crash, Reason: terminationReason(pod)}
 	}
 	if c.State.Running != nil && pod.Status.PodIP != "" {
 		return State{Host: pod.Status.PodIP, Ready: c.Ready && !isMarkedUnready(pod)}
@@ -92,6 +90,15 @@ func ownContainer(pod *corev1.Pod) *corev1.ContainerStatus {
 // isEvicted reports whether the kubelet has ended a pod for lack of disk or memory. A drain deletes a pod instead.
 func isEvicted(pod *corev1.Pod) bool { return pod.Status.Reason == "Evicted" }
 
+// terminationReason is the reason that the program has given for its [terminationMessage].
+func terminationReason(pod *corev1.Pod) termination.Reason {
+	end := podfailure.LastTermination(ownContainer(pod))
+	if end == nil || end.OutOfMemory || isEvicted(pod) {
+		return termination.Reason{}
+	}
+	return end.Reason
+}
+
 // terminationMessage is why the container of a pod has last ended; empty if it has not, or if pod is nil.
 func terminationMessage(pod *corev1.Pod) string {
 	if pod == nil {
@@ -105,7 +112,7 @@ func terminationMessage(pod *corev1.Pod) string {
 		return ""
 	case end.OutOfMemory:
 		return fmt.Sprintf("pod %s has exceeded its memory limit: raise it in %s", pod.Name, ResourcesField)
-	case unknownUsage.MatchString(end.Error):
+	case end.Reason.Code == termination.UnknownUsage:
 		return fmt.Sprintf("the network's image is too old for it (%s): set spec.image to a newer one", end.Error)
 	case end.Error != "":
 		return end.Error

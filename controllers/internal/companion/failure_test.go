@@ -36,7 +36,7 @@ func TestTheStateSaysWhyAPodDoesNotRun(t *testing.T) {
 		"an image that is missing":    {container(`state: {waiting: {reason: ErrImagePull, message: denied}}`), 0, State{Problem: "denied"}},
 		"an error":                    {crashed(`{message: "log\nposnet: another chain\n"}`), 0, State{Problem: "posnet: another chain"}},
 		"an error of two lines":       {crashed(`{message: "posnet: connect:\n\tdenied\nlog"}`), 0, State{Problem: "denied"}},
-		"an old image":                {crashed(`{message: 'posnet: unknown command "archive"'}`), 0, State{Problem: "set spec.image"}},
+		"an old image":                {crashed(`{message: '{"code":"unknown_usage"}'}`), 0, State{Problem: "set spec.image"}},
 		"too little memory":           {crashed(`{reason: OOMKilled}`), 0, State{Problem: "memory limit"}},
 		"a silent end":                {crashed(`{exitCode: 3}`), 0, State{Problem: "exit code 3"}},
 		"a new attempt after a crash": {container(restarted), time.Second, State{Problem: "exit code 1"}},

@@ -45,7 +45,7 @@ func (r *Runner) runOnce(ctx context.Context, spec *Spec, template *corev1.PodTe
 		return State{Done: true, Output: end.Message}, nil
 	}
 	if failure := terminationMessage(pod); failure != "" {
-		return State{Problem: failure}, nil
+		return State{Problem: failure, Reason: terminationReason(pod)}, nil
 	}
 	state := podState(pod, r.Now)
 	if state.Host != "" {

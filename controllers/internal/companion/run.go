@@ -13,6 +13,7 @@ import (
 	"github.com/posnet/posnet/controllers/desired"
 	"github.com/posnet/posnet/controllers/internal/kube"
 	"github.com/posnet/posnet/controllers/internal/problem"
+	"github.com/posnet/posnet/pkg/program/termination"
 )
 
 // Run applies the objects of a companion, and reports how it runs. An error is part of that report, because no
@@ -72,7 +73,7 @@ func (s State) With(err error) State {
 	case errors.Is(err, errNoEndpoint), errors.Is(err, errClaimReplaced):
 		s.Waits = err.Error()
 	default:
-		s.Problem = problem.WithAdvice(err.Error(), "")
+		s.Problem, s.Reason = problem.WithAdvice(err.Error(), ""), termination.Reason{}
 	}
 	return s
 }

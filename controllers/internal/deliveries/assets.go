@@ -11,7 +11,6 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/posnet/posnet/controllers/internal/companion"
-	"github.com/posnet/posnet/internal/service/delivery"
 	"github.com/posnet/posnet/node/httpapi/api"
 )
 
@@ -42,7 +41,7 @@ func impliedAssets(ctx context.Context, in *Input, objects companion.Objects, d 
 
 	// To add the flag would restart the pod. It does without for as long as it has its cursor file.
 	deployed := deployedAssets(deployment, d)
-	lacksCursor := !hasClaim || strings.Contains(d.last.Message, companion.WithFields(delivery.NeedsAssets, d.specPath(), fields))
+	lacksCursor := !hasClaim || d.needsAssets
 	if deployed == "" && lacksCursor {
 		return api.AssetPOS, nil
 	}

@@ -96,6 +96,8 @@ type target struct {
 	from int64
 	// impliedAssets is the result of [impliedAssets] for a webhook whose spec has no assets.
 	impliedAssets string
+	// needsAssets is that of its [history].
+	needsAssets bool
 
 	// unchecked means that the reconcile has ended before it could run the companion. state and report are then empty.
 	unchecked bool
@@ -146,6 +148,9 @@ func (m *Memory) Sync(ctx context.Context, in Input, c Cluster) Result {
 		if d.kind == export {
 			runExport(ctx, &in, c, d)
 			continue
+		}
+		if h := m.histories[d.component()]; h != nil {
+			d.needsAssets = h.needsAssets
 		}
 		if secret := runWebhook(ctx, &in, c, d); secret != "" {
 			newSecrets = append(newSecrets, secret)

@@ -10,6 +10,7 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/internal/companion"
+	"github.com/posnet/posnet/pkg/program/termination"
 )
 
 const (
@@ -60,6 +61,8 @@ type history struct {
 	failedAt time.Time
 	// pod is unhealthy from when it is first seen unable to run, until it reports that it is current.
 	pod companion.Tracker
+	// needsAssets means that its pod had ended with [termination.NeedsAssets] in the last reconcile.
+	needsAssets bool
 }
 
 // recall returns the history of a delivery. What was reported for another spec does not count for the present one.
@@ -104,6 +107,7 @@ func fromStatus(in *Input, d *target) *history {
 // record stores what a reconcile has found.
 func (h *history) record(in *Input, d *target) {
 	h.host = d.state.Host
+	h.needsAssets = d.state.Reason.Code == termination.NeedsAssets
 	idle := in.idle()
 	if idle {
 		h.startedAt, h.failedAt = in.Now, time.Time{}

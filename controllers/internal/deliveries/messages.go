@@ -13,6 +13,7 @@ import (
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/internal/companion"
 	"github.com/posnet/posnet/internal/service/delivery"
+	"github.com/posnet/posnet/pkg/program/termination"
 )
 
 const (
@@ -20,18 +21,6 @@ const (
 	hidden = "[hidden]"
 	// minPasswordPart is the length from which a part of a password is hidden.
 	minPasswordPart = 4
-)
-
-// These match the termination message of a program, which has no code.
-var (
-	// oldBlocksAdvice is how an error ends if the nodes lack blocks. Its flags do not help here, since all pods are asked.
-	oldBlocksAdvice = regexp.MustCompile(`;? ?ask another with --node.*`)
-	// newCursorAdvice is how the error of a webhook ends whose cursor file is of no more use.
-	newCursorAdvice = regexp.MustCompile(`begin with --from HEIGHT.*`)
-	// undoneAdvice is the flag with which a webhook continues after a loss.
-	undoneAdvice = regexp.MustCompile(`with --undone (\d+)`)
-	// noConnection matches the error of an export that cannot use the URL of its database.
-	noConnection = regexp.MustCompile(`connect to the database|failed to connect to|POSNET_EXPORT_TO`)
 )
 
 // fields are the fields of a delivery that stand for flags and variables.
@@ -71,26 +60,27 @@ func reportedProblem(in *Input, d *target) string {
 	return companion.WithFields(companion.OneLine(d.report.Problem), d.specPath(), fields) + advice
 }
 
-// withFields is [companion.WithFields] for why a program cannot run, with advice that suits the owner of a network.
-func withFields(in *Input, d *target, message string) string {
-	message = companion.OneLine(message)
+// whyItCannotRun is the problem of a companion, with advice that suits the owner of a network.
+func whyItCannotRun(in *Input, d *target) string {
+	const lossManual = "; see docs/webhooks.md#after-a-loss"
 	path := d.specPath()
 
 	var advice string
-	switch {
-	case oldBlocksAdvice.MatchString(message):
-		message, advice = oldBlocksAdvice.ReplaceAllString(message, ""), adviceForOldBlocks(in, d, path)
-	case newCursorAdvice.MatchString(message):
-		message, advice = newCursorAdvice.ReplaceAllString(message, ""), " declare it under a new name, with "+path+"from"
-	case d.kind == webhook && undoneAdvice.MatchString(message):
-		message = undoneAdvice.ReplaceAllString(message, "with --undone: $1")
-		message = strings.ReplaceAll(message, "--on-loss notify", "--on-loss: "+v1alpha1.OnLossNotify)
-	case d.export != nil && noConnection.MatchString(message):
+	switch reason := d.state.Reason; {
+	case reason.Code == termination.BlocksPruned:
+		advice = adviceForOldBlocks(in, d, path)
+	case reason.Code == termination.CursorLost:
+		advice = "; after you have reconciled, declare it under a new name, with " + path + "from"
+	case reason.Code == termination.Loss:
+		advice = fmt.Sprintf("; then continue with %[1]sundone: %[2]d, or let a receiver that handles the notice do that with "+
+			"%[1]sonLoss: %[3]s"+lossManual, path, reason.Height, v1alpha1.OnLossNotify)
+	case reason.Code == termination.RepeatedLoss:
+		advice = fmt.Sprintf("; %[1]sundone has acknowledged an earlier loss at that height, so remove it until this message "+
+			"changes, and then continue with %[1]sundone: %[2]d"+lossManual, path, reason.Height)
+	case reason.Code == termination.NoDatabase && d.export != nil:
 		advice = databaseAdvice(d.export)
-	case d.kind == webhook && strings.Contains(message, "unknown authority") && !strings.Contains(message, "--post-ca-file"):
-		advice = authorityAdvice
 	}
-	return companion.WithFields(message, path, fields) + advice
+	return d.state.ProblemWithFields(path, fields) + advice
 }
 
 func databaseAdvice(spec *v1alpha1.ExportSpec) string {
@@ -113,7 +103,7 @@ func adviceForOldBlocks(in *Input, d *target, path string) string {
 // hidePassword removes the password of an export's database from what was found. The exporter does not print it, but a
 // mistyped URL can turn a part of it into the name of a host or a database.
 func hidePassword(ctx context.Context, objects companion.Objects, d *target) {
-	texts := []*string{&d.state.Problem}
+	texts := []*string{&d.state.Problem, &d.state.Reason.Cause}
 	if d.report != nil {
 		texts = append(texts, &d.report.Problem)
 	}

@@ -5,7 +5,9 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/posnet/posnet/controllers/internal/companion"
 	"github.com/posnet/posnet/internal/service/delivery"
+	"github.com/posnet/posnet/pkg/program/termination"
 )
 
 func TestErrorsNameFieldsInsteadOfFlags(t *testing.T) {
@@ -18,16 +20,44 @@ func TestErrorsNameFieldsInsteadOfFlags(t *testing.T) {
 		{export, "connect:\n\tdb: refused\n\tdb: refused\n\tother: denied", "connect: db: refused other: denied"},
 		{export, "POSNET_EXPORT_TO_FILE: it is empty", "spec.exports[].databaseSecret: it is empty"},
 		{webhook, "--post-ca-file: no certificate for xn--bcher-kva", "spec.webhooks[].caSecret: no certificate for xn--bcher-kva"},
-		{webhook, "x509: certificate signed by unknown authority", "spec.webhooks[].caSecret names the authority"},
-		{webhook, "pruned; ask another with --node: an archive pod", "pruned; to continue at block 40, the oldest that a pod has,"},
-		{webhook, "reconciled, begin with --from HEIGHT and a new cursor file", "reconciled, declare it under a new name"},
-		{webhook, "then continue with --undone 22, or", "then continue with spec.webhooks[].undone: 22, or"},
-		{webhook, "with --undone 22, or do that with --on-loss notify", "do that with spec.webhooks[].onLoss: Notify"},
-		{webhook, "the image is too old (posnet: unknown flag: --skip)", "unknown flag: --skip"},
+		{export, "connect to the database; ask another with --node", "connect to the database; ask another with --node"},
 	} {
-		if got := withFields(&Input{FirstHeight: 40}, &target{kind: x.kind}, x.error); !strings.Contains(got, x.want) {
+		if got := whyItCannotRun(&Input{}, &target{kind: x.kind, state: companion.State{Problem: x.error}}); got != x.want {
 			t.Errorf("%q becomes %q, want %q", x.error, got, x.want)
 		}
+	}
+}
+
+func TestTheAdviceForAProgramThatHasEndedFollowsItsCode(t *testing.T) {
+	t.Parallel()
+	const (
+		anExport = `exports: [{name: books, databaseSecret: db}]`
+		aWebhook = `webhooks: [{name: erp}]`
+	)
+	for _, x := range []struct{ spec, code, want string }{
+		{anExport, termination.BlocksPruned, "block 40"},
+		{anExport, termination.NoDatabase, "Secret db"},
+		{aWebhook, termination.BlocksPruned, "spec.webhooks[].from"},
+		{aWebhook, termination.CursorLost, "spec.webhooks[].from"},
+		{aWebhook, termination.Loss, "spec.webhooks[].undone: 22"},
+		{aWebhook, termination.Loss, "spec.webhooks[].onLoss: Notify"},
+		{aWebhook, termination.RepeatedLoss, "spec.webhooks[].undone: 22"},
+		{aWebhook, "of_a_later_release", "the cause"},
+	} {
+		in := &Input{Network: network(t, x.spec), FirstHeight: 40}
+		d := declared(in)[0]
+		d.state = companion.State{Problem: "the cause; try --node", Reason: termination.Reason{Code: x.code, Cause: "the cause", Height: 22}}
+		if got := whyItCannotRun(in, d); !strings.HasPrefix(got, "the cause") || !strings.Contains(got, x.want) || strings.Contains(got, "--") {
+			t.Errorf("with the code %s, the message is %q, want %q and no flag", x.code, got, x.want)
+		}
+	}
+}
+
+func TestAFlagThatTheImageLacksKeepsItsName(t *testing.T) {
+	t.Parallel()
+	state := companion.State{Problem: "--skip", Reason: termination.Reason{Code: termination.UnknownUsage}}
+	if got := whyItCannotRun(&Input{}, &target{kind: webhook, state: state}); got != "--skip" {
+		t.Errorf("the message is %q", got)
 	}
 }
 

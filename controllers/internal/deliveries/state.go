@@ -67,7 +67,7 @@ func (h *history) failure(in *Input, d *target) (e evaluation, failing bool) {
 
 	switch {
 	case d.state.Problem != "" && !mayBeRestart:
-		e.message = companion.CannotRun + withFields(in, d, d.state.Problem)
+		e.message = companion.CannotRun + whyItCannotRun(in, d)
 	case h.pod.HasTimedOut(in.Now):
 		e.message = whyLate(in, d)
 	case r == nil:

@@ -36,7 +36,7 @@ func status(in *Input, desk *v1alpha1.DeskSpec, state companion.State, awaitsRec
 		return s
 	case state.Problem != "":
 		s.State = v1alpha1.DeskFailing
-		s.Message = companion.CannotRun + companion.WithFields(state.Problem, "spec.desks[].", fields)
+		s.Message = companion.CannotRun + state.ProblemWithFields("spec.desks[].", fields)
 	case state.Ready:
 		s.State, s.Message = v1alpha1.DeskServing, switchNote(in, desk, state)
 		return s

@@ -34,10 +34,9 @@ func (s *Diagnoser) NextStart(ctx context.Context, in *Input, genesis policy.Gen
 		return s.Objects.Resolve(ctx, ref)
 	})
 	installing := len(in.Pods.WithGenesis()) == 0 && s.Now().Sub(in.Network.CreationTimestamp.Time) < view.InstallTimeout
-	for _, message := range findings {
+	for _, finding := range findings {
 		found = append(found, policy.Problem{
-			Reason: v1alpha1.ReasonStartAtRisk, Message: message, Transient: installing,
-			MayPass: preflight.MayPass(message),
+			Reason: v1alpha1.ReasonStartAtRisk, Message: finding.Message, Transient: installing, MayPass: finding.MayPass,
 		})
 	}
 	return found, err

@@ -12,6 +12,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/posnet/posnet/controllers/desired"
+	"github.com/posnet/posnet/pkg/program/termination"
 )
 
 // Reasons of a waiting container, as Kubernetes names them.
@@ -92,6 +93,9 @@ func Crash(pod, container string, last *Termination) *Failure {
 	case last.OutOfMemory:
 		return &Failure{oomKilled, fmt.Sprintf(
 			"container %s needs more memory than its limit: raise spec.resources.limits.memory", container)}
+	case last.Reason.Code == termination.NoRoom:
+		return &Failure{crashLoopBackOff, fmt.Sprintf(
+			"container %s ended: %s (here, the volume's size is spec.storage.size)", container, last.firstLine())}
 	case last.Error != "":
 		return &Failure{crashLoopBackOff, fmt.Sprintf("container %s ended: %s", container, last.firstLine())}
 	}

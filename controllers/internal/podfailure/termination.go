@@ -6,6 +6,8 @@ import (
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
+
+	"github.com/posnet/posnet/pkg/program/termination"
 )
 
 const oomKilled = "OOMKilled"
@@ -21,6 +23,8 @@ type Termination struct {
 	OutOfMemory bool
 	// Error is the program's error in the termination message; empty if there is none. It may have several lines.
 	Error string
+	// Reason has the code of that error; zero if the program has given none.
+	Reason termination.Reason
 }
 
 // LastTermination returns how a container has last ended, even if it runs again; nil if it never has.
@@ -37,6 +41,7 @@ func readTermination(terminated *corev1.ContainerStateTerminated) *Termination {
 		ExitCode:    terminated.ExitCode,
 		OutOfMemory: terminated.Reason == oomKilled,
 		Error:       programError.FindString(terminated.Message),
+		Reason:      termination.Parse(terminated.Message),
 	}
 }
 

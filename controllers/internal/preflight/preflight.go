@@ -10,7 +10,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"slices"
-	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 
@@ -46,8 +45,17 @@ type Object struct {
 	UID string
 }
 
-// Check returns what is wrong, each with its remedy. It reads each object once.
-func Check(in Input, read func(Reference) (Object, error)) (findings []string, err error) {
+// Finding is something that is wrong.
+type Finding struct {
+	// Message has the remedy.
+	Message string
+	// MayPass means that a pull Secret is missing, which may be applied just after the spec. For other objects, [Missing]
+	// holds the new template back.
+	MayPass bool
+}
+
+// Check returns what is wrong. It reads each object once.
+func Check(in Input, read func(Reference) (Object, error)) (findings []Finding, err error) {
 	needs := templateNeeds(in.Template)
 	for _, pod := range in.Pods {
 		needs = append(needs, volumeNeeds(pod)...)
@@ -60,10 +68,10 @@ func Check(in Input, read func(Reference) (Object, error)) (findings []string, e
 func Missing(template *corev1.PodSpec, read func(Reference) (Object, error)) (string, error) {
 	needs := slices.DeleteFunc(templateNeeds(template), func(n need) bool { return n.content != anything })
 	findings, err := Input{}.check(needs, read)
-	return cmp.Or(findings...), err
+	return cmp.Or(findings...).Message, err
 }
 
-func (in Input) check(needs []need, read func(Reference) (Object, error)) (findings []string, err error) {
+func (in Input) check(needs []need, read func(Reference) (Object, error)) (findings []Finding, err error) {
 	objects := map[Reference]Object{}
 	checked := map[need]bool{}
 	for _, one := range needs {
@@ -79,7 +87,10 @@ func (in Input) check(needs []need, read func(Reference) (Object, error)) (findi
 		}
 
 		fault := in.fault(one, objects[one.Reference])
-		finding := fmt.Sprintf("%s %s %s", one.Kind, one.Name, fault)
+		finding := Finding{
+			Message: fmt.Sprintf("%s %s %s", one.Kind, one.Name, fault),
+			MayPass: one.content == registryLogin && !objects[one.Reference].Exists,
+		}
 		if fault != "" && !slices.Contains(findings, finding) {
 			findings = append(findings, finding)
 		}
@@ -107,19 +118,12 @@ func (in Input) fault(n need, object Object) string {
 	return ""
 }
 
-const (
-	loginEffect  = ", so a machine may be unable to pull the image: correct that, or remove it from spec.image.pullSecrets"
-	missingLogin = "does not exist" + loginEffect
-)
-
-// MayPass reports whether a finding is a missing pull Secret, which may be applied just after the spec. For other
-// objects, [Missing] holds the new template back.
-func MayPass(finding string) bool { return strings.HasSuffix(finding, missingLogin) }
+const loginEffect = ", so a machine may be unable to pull the image: correct that, or remove it from spec.image.pullSecrets"
 
 func loginFault(secret Object) string {
 	switch {
 	case !secret.Exists:
-		return missingLogin
+		return "does not exist" + loginEffect
 	case !json.Valid(secret.Data[corev1.DockerConfigJsonKey]) && !json.Valid(secret.Data[corev1.DockerConfigKey]):
 		return "has no credentials for a registry" + loginEffect
 	}

@@ -56,8 +56,8 @@ func (c cluster) wantOneFinding(t *testing.T, in Input, says string) {
 		data, exists := c[ref.Name]
 		return Object{Exists: exists, Data: data}, nil
 	})
-	if err != nil || len(findings) != 1 || !strings.Contains(findings[0], says) || strings.Contains(findings[0], secret) {
-		t.Errorf("got %q (%v), want one finding with %q and without the secret", findings, err, says)
+	if err != nil || len(findings) != 1 || !strings.Contains(findings[0].Message, says) || strings.Contains(findings[0].Message, secret) {
+		t.Errorf("got %+v (%v), want one finding with %q and without the secret", findings, err, says)
 	}
 }
 

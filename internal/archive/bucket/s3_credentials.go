@@ -52,7 +52,7 @@ func (e environment) credentialSources(transport http.RoundTripper) ([]source, e
 	if id != "" {
 		key := credentials.Value{AccessKeyID: id, SecretAccessKey: secret, SessionToken: e.first("AWS_SESSION_TOKEN")}
 		key.SignerType = credentials.SignatureV4
-		return []source{{name: "the environment", provider: &credentials.Static{Value: key}}}, nil
+		return []source{{name: "AWS_ACCESS_KEY_ID", provider: &credentials.Static{Value: key}}}, nil
 	}
 
 	portal := &http.Client{Transport: transport, Timeout: tokenTimeout, CheckRedirect: connection.KeepTLS}

@@ -18,7 +18,7 @@ func TestTheInstanceMetadataIsASourceOnlyForAmazonAndIfAllowed(t *testing.T) {
 		"AWS_ENDPOINT_URL=x":             "the AWS files",
 		"AWS_ENDPOINT_URL_S3=x":          "the AWS files",
 
-		"AWS_ACCESS_KEY_ID=x AWS_SECRET_ACCESS_KEY=x AWS_WEB_IDENTITY_TOKEN_FILE=x": "the environment",
+		"AWS_ACCESS_KEY_ID=x AWS_SECRET_ACCESS_KEY=x AWS_WEB_IDENTITY_TOKEN_FILE=x": "AWS_ACCESS_KEY_ID",
 		"AWS_WEB_IDENTITY_TOKEN_FILE=x AWS_EC2_METADATA_DISABLED=true":              "the AWS files, the web identity",
 		"AWS_CONTAINER_CREDENTIALS_FULL_URI=x":                                      "the AWS files, the container's identity",
 		"AWS_CONTAINER_CREDENTIALS_RELATIVE_URI=x":                                  "the AWS files, the container's identity",

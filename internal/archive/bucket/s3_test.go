@@ -210,7 +210,7 @@ func TestARefusalSaysWhatToDoAndRepeatsNoSecret(t *testing.T) {
 		status     int
 		body, want string
 	}{
-		{http.StatusForbidden, document("AccessDenied"), "from the environment need the permission s3:GetObject for s3://books/web"},
+		{http.StatusForbidden, document("AccessDenied"), "from AWS_ACCESS_KEY_ID need the permission s3:GetObject for s3://books/web"},
 		{http.StatusNotFound, document("NoSuchBucket"), "create the bucket books"},
 		{http.StatusMovedPermanently, document("PermanentRedirect"), `set AWS_REGION to "there"`},
 		{http.StatusForbidden, document("RequestTimeTooSkewed"), "correct the clock"},

@@ -10,6 +10,7 @@ import (
 
 	"github.com/posnet/posnet/internal/archive"
 	"github.com/posnet/posnet/node/store"
+	"github.com/posnet/posnet/pkg/program/termination"
 )
 
 // A database has at least the compressed bytes of its blocks, and twice those of a snapshot of its state. Full blocks need
@@ -75,7 +76,7 @@ func (r *run) checkSpace(ctx context.Context, start archive.Snapshot) error {
 		size, err = r.leastBytes(ctx, latest.Height, latest)
 		need.LatestFits = err == nil && free >= store.MinFree+size
 	}
-	return need
+	return termination.With(need, termination.Reason{Code: termination.NoRoom})
 }
 
 // leastBytes estimates the smallest database with the blocks above a height. latest is the last snapshot before the end,

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/posnet/posnet/node/store"
+	"github.com/posnet/posnet/pkg/program/termination"
 )
 
 func TestARestoreThatCannotFitIsRefusedBeforeItsFirstBlock(t *testing.T) {
@@ -20,8 +21,9 @@ func TestARestoreThatCannotFitIsRefusedBeforeItsFirstBlock(t *testing.T) {
 	refusal := func(free uint64, cfg Config) *SpaceError {
 		t.Helper()
 		cfg.OnProgress = func(Progress) { t.Error("it has begun") }
-		space, ok := errors.AsType[*SpaceError](withFree(free, cfg).err)
-		if !ok {
+		err := withFree(free, cfg).err
+		space, ok := errors.AsType[*SpaceError](err)
+		if !ok || termination.Parse(termination.Message(err)).Code != termination.NoRoom {
 			t.Fatalf("a restore into %d bytes is not refused", free)
 		}
 		return space

@@ -10,6 +10,7 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 
 	"github.com/posnet/posnet/node/httpapi/api"
+	"github.com/posnet/posnet/pkg/program/termination"
 )
 
 const (
@@ -60,10 +61,10 @@ func Connect(ctx context.Context, to Target) (*Books, error) {
 		err = optionalTLSError{err}
 	}
 	if sqlState(err) == wrongPassword && to.hasFixedPassword() {
-		return nil, fmt.Errorf("%w: %w", ErrRefused, err)
+		return nil, Unreachable(fmt.Errorf("%w: %w", ErrRefused, err))
 	}
 	if err != nil {
-		return nil, fmt.Errorf("%w: %w", ErrConnect, err)
+		return nil, Unreachable(fmt.Errorf("%w: %w", ErrConnect, err))
 	}
 
 	b := &Books{conn: conn, target: to, numbers: newNumbers()}
@@ -114,6 +115,11 @@ func (b *Books) Close() {
 
 // ErrConnect means that no connection to the database could be opened.
 var ErrConnect = errors.New("connect to the database")
+
+// Unreachable marks an error whose remedy is in the database or in its URL.
+func Unreachable(err error) error {
+	return termination.With(err, termination.Reason{Code: termination.NoDatabase})
+}
 
 // ErrRefused means that the database or its schema does not suit this export, or that it refuses a password that is in no file.
 var ErrRefused = errors.New("cannot export to this database")

@@ -17,6 +17,7 @@ import (
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi"
 	"github.com/posnet/posnet/pkg/files/tokenfile"
+	"github.com/posnet/posnet/pkg/program/termination"
 	"github.com/posnet/posnet/pkg/telemetry"
 )
 
@@ -140,7 +141,9 @@ func TestAnExportAsksTheNextNodeForPrunedBlocksAndThenStops(t *testing.T) {
 	archive.trade()
 	f.node.Prune(5)
 
-	f.stops("no node has the blocks that the export needs next")
+	if reason := f.stops("no node has the blocks that the export needs next"); reason.Code != termination.BlocksPruned {
+		t.Errorf("the termination message has %+v", reason)
+	}
 	f.shows(entriesSQL)
 
 	f.urls = append(f.urls, archive.url)

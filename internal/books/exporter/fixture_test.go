@@ -21,6 +21,7 @@ import (
 	"github.com/posnet/posnet/node/httpapi/client"
 	"github.com/posnet/posnet/node/httpapi/connection"
 	"github.com/posnet/posnet/node/keys"
+	"github.com/posnet/posnet/pkg/program/termination"
 )
 
 const (
@@ -258,13 +259,15 @@ func (f *fixture) nextDay() {
 }
 
 // stops runs the exporter, which has to end with an error that contains says.
-func (f *fixture) stops(says string) {
+func (f *fixture) stops(says string) termination.Reason {
 	f.t.Helper()
 	ctx, cancel := context.WithTimeout(f.t.Context(), testTimeout)
 	defer cancel()
-	if err := f.run(ctx); err == nil || !strings.Contains(err.Error(), says) {
+	err := f.run(ctx)
+	if err == nil || !strings.Contains(err.Error(), says) {
 		f.t.Fatalf("the exporter ended with %v, want an error with %q", err, says)
 	}
+	return termination.Parse(termination.Message(err))
 }
 
 // shows fails unless a query returns these rows.

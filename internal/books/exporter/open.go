@@ -126,9 +126,10 @@ func (s *session) firstBlock(ctx context.Context) (uint64, error) {
 	if err != nil {
 		return 0, err
 	}
-	return 0, stopError{fmt.Errorf("no node that answered has the entries of block %d, with which the export would begin; "+
-		"those of %s begin at block %d; %s, or accept books without the earlier entries with --from %[3]d",
-		from, s.node.Address(), page.FirstHeight, advice.AskForOldBlocks)}
+	cause := fmt.Errorf("no node that answered has the entries of block %d, with which the export would begin; "+
+		"those of %s begin at block %d", from, s.node.Address(), page.FirstHeight)
+	otherwise := fmt.Sprintf(", or accept books without the earlier entries with --from %d", page.FirstHeight)
+	return 0, stopError{advice.ForOldBlocks(cause, otherwise)}
 }
 
 // probe is a small query that fails unless a node has the entries of a block, after a block with this hash if it is set.

@@ -108,8 +108,8 @@ func nodeFailure(err error) error {
 
 	switch client.Code(err) {
 	case api.CodePruned:
-		err = fmt.Errorf("no node has the blocks that the export needs next, of those that answered: %w; "+
-			"%s; or begin a new export in another --schema", err, advice.AskForOldBlocks)
+		cause := fmt.Errorf("no node has the blocks that the export needs next, of those that answered: %w", err)
+		err = advice.ForOldBlocks(cause, "; or begin a new export in another --schema")
 	case api.CodeCursorAhead:
 		err = fmt.Errorf("the chain does not have the blocks that were exported: %w; "+
 			"the nodes list no loss that explains it: "+

@@ -13,6 +13,7 @@ import (
 	"github.com/posnet/posnet/pkg/files/durable"
 	"github.com/posnet/posnet/pkg/files/textfile"
 	"github.com/posnet/posnet/pkg/files/volume"
+	"github.com/posnet/posnet/pkg/program/termination"
 )
 
 // maxCursorBytes leaves room for the 256 losses that a chain can have.
@@ -61,8 +62,9 @@ func (c *cursorFile) load() error {
 	err = json.Unmarshal(text, &c.stored)
 	incomplete := c.stored.Cursor == "" || c.stored.GenesisHash.IsZero() || c.stored.BlockHash.IsZero()
 	if err != nil || incomplete {
-		return fmt.Errorf("%s is damaged, or is not a cursor file: restore it from a backup, "+
-			"or begin with --from HEIGHT and a file that does not exist yet", c.path)
+		cause := c.path + " is damaged, or is not a cursor file"
+		err := fmt.Errorf("%s: restore it from a backup, or begin with --from HEIGHT and a file that does not exist yet", cause)
+		return termination.With(err, termination.Reason{Code: termination.CursorLost, Cause: cause})
 	}
 	return nil
 }

@@ -298,7 +298,7 @@ func retry[T any](ctx context.Context, f *follower, call func() (T, error)) (T, 
 // explain says what to do if no node has the blocks at a cursor any more.
 func explain(err error, cursor string) error {
 	if client.Code(err) == api.CodePruned {
-		return fmt.Errorf("stopped at position %s, so that no entry is skipped: %w; %s", cursor, err, advice.AskForOldBlocks)
+		return advice.ForOldBlocks(fmt.Errorf("stopped at position %s, so that no entry is skipped: %w", cursor, err), "")
 	}
 	return err
 }

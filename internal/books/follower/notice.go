@@ -6,6 +6,7 @@ import (
 
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
+	"github.com/posnet/posnet/pkg/program/termination"
 )
 
 const (
@@ -57,10 +58,21 @@ func (f *follower) undo(ctx context.Context, n *Notice, resume Checkpoint, reaso
 		resume.UsedUndone = f.cfg.Undone
 		f.log.note("a loss was acknowledged", DescribeLoss(n.FirstHeight)+"; continuing there, as --undone says")
 	default:
-		return resume, fmt.Errorf("stopped, because %s: %s; undo what the receiver holds of the heights %d to %d, "+
-			"and delete those ids; %s; see %s", DescribeLoss(n.FirstHeight), reason, n.FirstHeight, n.LastHeight, f.remedy(n), lossManual)
+		return resume, f.stopAt(n, reason)
 	}
 	return resume, f.store(ctx, resume)
+}
+
+// stopAt is the error for a loss that a person has to acknowledge.
+func (f *follower) stopAt(n *Notice, reason string) error {
+	cause := fmt.Sprintf("stopped, because %s: %s; undo what the receiver holds of the heights %d to %d, and delete those ids",
+		DescribeLoss(n.FirstHeight), reason, n.FirstHeight, n.LastHeight)
+	code := termination.Loss
+	if f.cfg.Undone == n.FirstHeight {
+		code = termination.RepeatedLoss
+	}
+	err := fmt.Errorf("%s; %s; see %s", cause, f.remedy(n), lossManual)
+	return termination.With(err, termination.Reason{Code: code, Cause: cause, Height: n.FirstHeight})
 }
 
 // remedy says how to continue after a stop.

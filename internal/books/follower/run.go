@@ -18,12 +18,12 @@ import (
 	"slices"
 	"time"
 
-	"github.com/posnet/posnet/internal/service/delivery"
 	"github.com/posnet/posnet/internal/service/health"
 	"github.com/posnet/posnet/node/assets"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
 	"github.com/posnet/posnet/node/httpapi/client"
+	"github.com/posnet/posnet/pkg/program/termination"
 )
 
 // Config says which entries are delivered, and where to. Messages name its fields by their flags.
@@ -87,8 +87,9 @@ func Run(ctx context.Context, cfg *Config) (err error) {
 	}
 	defer f.cursor.close()
 	if f.posts() && cfg.AssetsOmitted && !f.cursor.hasFollowedPOS() {
-		return errors.New(delivery.NeedsAssets + ", because the entries of other assets are never delivered: " +
+		err := errors.New("--post needs --asset, because the entries of other assets are never delivered: " +
 			"name those that the receiver expects, such as POS or EURB.812.3")
+		return termination.With(err, termination.Reason{Code: termination.NeedsAssets})
 	}
 	f.cursor.otherAssets = !slices.Equal(cfg.Assets, []string{api.AssetPOS})
 

@@ -47,6 +47,3 @@ func (s *Status) Lag(now time.Time) time.Duration {
 	}
 	return max(0, now.Sub(since))
 }
-
-// NeedsAssets begins the error with which a sender exits that has neither --asset nor a cursor file that has followed POS.
-const NeedsAssets = "--post needs --asset"

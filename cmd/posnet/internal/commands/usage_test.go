@@ -3,12 +3,15 @@ package commands_test
 import (
 	"path/filepath"
 	"regexp"
+	"strings"
 	"testing"
 
 	"github.com/spf13/pflag"
 
+	"github.com/posnet/posnet/cmd/posnet/cli"
 	"github.com/posnet/posnet/cmd/posnet/internal/commands"
 	"github.com/posnet/posnet/hack/testing/clitest"
+	"github.com/posnet/posnet/pkg/program/termination"
 )
 
 func TestAWrongCallIsToldWhatTheCommandTakes(t *testing.T) {
@@ -80,4 +83,17 @@ func TestTheHelpOfANodeListsEachFlagOnceInGroups(t *testing.T) {
 			t.Errorf("--%s is listed %d times, want once", f.Name, n)
 		}
 	})
+}
+
+func TestOnlyAnUnknownCommandOrFlagEndsWithTheCodeOfAnOldImage(t *testing.T) {
+	t.Parallel()
+	for line, want := range map[string]string{
+		"future": termination.UnknownUsage, "archive future": termination.UnknownUsage, "follow --future": termination.UnknownUsage,
+		"follow --timeout=soon": "",
+	} {
+		_, err := cli.Execute(t.Context(), New(), strings.Fields(line))
+		if got := termination.Parse(termination.Message(err)).Code; err == nil || got != want {
+			t.Errorf("posnet %s ends with %v and the code %q, want %q", line, err, got, want)
+		}
+	}
 }

@@ -93,7 +93,7 @@ func (o *options) run(cmd *cobra.Command) error {
 	}
 	target, err := o.target()
 	if err != nil {
-		return err
+		return database.Unreachable(err)
 	}
 
 	logging := telemetry.NewLogging(telemetry.LogOptions{Output: cmd.ErrOrStderr(), Format: format, Service: logService})

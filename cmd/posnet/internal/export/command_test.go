@@ -18,6 +18,7 @@ import (
 	"github.com/posnet/posnet/node/httpapi"
 	"github.com/posnet/posnet/node/httpapi/api"
 	"github.com/posnet/posnet/pkg/files/tokenfile"
+	"github.com/posnet/posnet/pkg/program/termination"
 )
 
 func TestWrongFlagsAreExplained(t *testing.T) {
@@ -47,6 +48,14 @@ func TestWrongFlagsAreExplained(t *testing.T) {
 		if said := fmt.Sprint(out, err); !strings.Contains(said, c.says) || strings.Contains(said, "hunter2") {
 			t.Errorf("export %v says %q, want %q and no password", c.args, said, c.says)
 		}
+	}
+}
+
+func TestAnUnusableURLEndsWithItsCodeAndWithoutItsPassword(t *testing.T) {
+	t.Setenv(targetVariable, "postgres://me:hunter2%@db/books")
+	_, err := clitest.Run(t, NewCommand(), "--genesis-hash="+chain.Hash{1}.String())
+	if message := termination.Message(err); termination.Parse(message).Code != termination.NoDatabase || strings.Contains(message, "hunter2") {
+		t.Errorf("the termination message is %q", message)
 	}
 }
 

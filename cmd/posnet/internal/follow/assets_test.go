@@ -9,6 +9,7 @@ import (
 	"github.com/posnet/posnet/hack/testing/httpapitest"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
+	"github.com/posnet/posnet/pkg/program/termination"
 )
 
 func TestAReceiverGetsOnlyTheAssetsThatWereNamed(t *testing.T) {
@@ -38,10 +39,10 @@ func TestASenderDoesNotFallBackToPOSByOmission(t *testing.T) {
 	t.Parallel()
 	s := newScene(t)
 	s.chain.Trade()
-	start(t, s.postingWithoutDefault()).expectFailure("--post needs --asset")
+	start(t, s.postingWithoutDefault()).expectReason(termination.NeedsAssets, 0, "--asset")
 
 	s.begin("--asset", httpapitest.Euro).stop()
-	start(t, s.postingWithoutDefault()).expectFailure("--post needs --asset")
+	start(t, s.postingWithoutDefault()).expectReason(termination.NeedsAssets, 0, "--asset")
 }
 
 func TestEntriesArePrintedWithTheDecimalsOfTheirAsset(t *testing.T) {

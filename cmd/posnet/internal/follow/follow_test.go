@@ -16,6 +16,7 @@ import (
 	"github.com/posnet/posnet/node/httpapi"
 	"github.com/posnet/posnet/node/httpapi/api"
 	"github.com/posnet/posnet/pkg/program/terminal"
+	"github.com/posnet/posnet/pkg/program/termination"
 )
 
 const started = "following from position"
@@ -104,7 +105,7 @@ func TestAnotherBlockAtTheCursorStopsTheCommand(t *testing.T) {
 				t.Fatalf("entry %s of the restored chain was posted", d.id)
 			case <-run.ended:
 			}
-			run.expectFailure("another block", api.CodeCursorAhead, "--from")
+			run.expectReason(termination.CursorLost, 0, "another block", api.CodeCursorAhead, "--from")
 			if !reflect.DeepEqual(s.stored(), before) {
 				t.Errorf("the cursor has changed from %+v to %+v", before, s.stored())
 			}
@@ -154,7 +155,7 @@ func TestPrunedBlocksComeFromAnotherNodeOrStopTheCommand(t *testing.T) {
 	}
 	pruned.Prune(3)
 	s.serve(pruned)
-	start(t, s.posting("--from", "1")).expectFailure(api.CodePruned, "no entry is skipped")
+	start(t, s.posting("--from", "1")).expectReason(termination.BlocksPruned, 0, api.CodePruned, "no entry is skipped")
 
 	archive := httptest.NewServer(s.chain)
 	t.Cleanup(archive.Close)

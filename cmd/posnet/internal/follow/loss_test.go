@@ -20,6 +20,7 @@ import (
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi"
 	"github.com/posnet/posnet/node/httpapi/api"
+	"github.com/posnet/posnet/pkg/program/termination"
 )
 
 // branch is a chain that lists losses. Branches with the same first amounts have the same first blocks.
@@ -211,7 +212,7 @@ func (s *lossScene) finish(run *running, want ...string) {
 // expectStop expects requests, and then the error about a loss.
 func (s *lossScene) expectStop(run *running, first uint64, want ...string) {
 	s.t.Helper()
-	run.expectFailure(fmt.Sprintf("the first lost height is %d:", first), fmt.Sprintf("continue with --undone %d", first))
+	run.expectReason(termination.Loss, first, fmt.Sprintf("the first lost height is %d:", first), fmt.Sprintf("continue with --undone %d", first))
 	s.expect(run, want...)
 }
 
@@ -302,7 +303,7 @@ func TestAStopIsAcknowledgedForOneLoss(t *testing.T) {
 
 	// The same backup is restored again.
 	s.become(&branch{losses: api.Losses{lossOf(2, 2, 5)}}, 1, 0, 0, 0, 0, 8)
-	s.start("--undone", "2").expectFailure("the first lost height is 2", "has acknowledged an earlier loss")
+	s.start("--undone", "2").expectReason(termination.RepeatedLoss, 2, "the first lost height is 2", "has acknowledged an earlier loss")
 	s.expectStop(s.start(), 2)
 	s.finish(s.start("--undone", "2"), "8")
 }

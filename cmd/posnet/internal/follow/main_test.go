@@ -28,6 +28,7 @@ import (
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi"
 	"github.com/posnet/posnet/node/httpapi/api"
+	"github.com/posnet/posnet/pkg/program/termination"
 )
 
 // patience ends a test that would otherwise hang.
@@ -210,6 +211,16 @@ func (r *running) expectFailure(says ...string) {
 		r.t.Fatal("the command has ended without an error")
 	}
 	clitest.Shows(r.t, err.Error(), says...)
+}
+
+// expectReason is expectFailure for an error that has a code for the operator. Its cause must name no flag.
+func (r *running) expectReason(code string, height uint64, says ...string) {
+	r.t.Helper()
+	r.expectFailure(says...)
+	got := termination.Parse(termination.Message(r.err))
+	if got.Code != code || got.Height != height || strings.Contains(got.Cause, " --") {
+		r.t.Errorf("the termination message has %+v, want the code %s and the height %d", got, code, height)
+	}
 }
 
 // await waits until an output of the command has a text.

@@ -126,16 +126,12 @@ func (s *status) brokenChain() string {
 	return ""
 }
 
-// recoveryStep leads to a restore first if the operator has found that a recovery would give up blocks of the backup.
+// recoveryStep leads to a restore first if a recovery may give up blocks of the backup.
 func (s *status) recoveryStep() string {
-	const (
-		ifLost      = "if the missing validators are permanently lost, "
-		backupAhead = "docs/troubleshooting.md#the-backup-is-ahead"
-	)
-	for _, k := range s.Conditions {
-		if strings.Contains(k.Message, backupAhead) {
-			return ifLost + "restore the backup before a recovery: see " + backupAhead
-		}
+	const ifLost = "if the missing validators are permanently lost, "
+	if b := s.Backup; b != nil && b.Height > 0 && (s.LiveFrom == "" || b.Height > s.Height) {
+		return ifLost + "restore the backup before a recovery, unless a pod has all its blocks: " +
+			"see docs/troubleshooting.md#the-backup-is-ahead"
 	}
 	return ifLost + "see docs/recovery.md#on-kubernetes"
 }

@@ -80,12 +80,15 @@ func (s *status) parts() (parts []part) {
 }
 
 func backupPart(k condition, b *backupStatus) part {
-	// The message of the condition repeats the reach, and has the warnings unless it is cut off.
-	notes := slices.DeleteFunc(strings.Split(k.Message, "; "), func(note string) bool {
-		return b.FirstHeight > 0 && strings.HasPrefix(note, "the backup has blocks ")
-	})
+	// If all is well, the message of the condition only repeats the reach. It has the warnings unless it is cut off.
+	message := k.Message
+	if k.Status == "True" && len(b.OtherChains) == 0 && b.FirstHeight > 0 {
+		message = ""
+	}
+
+	notes := []string{message}
 	for _, warning := range b.Warnings {
-		if !strings.Contains(k.Message, warning) {
+		if !strings.Contains(message, warning) {
 			notes = append(notes, warning)
 		}
 	}
