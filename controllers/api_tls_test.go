@@ -21,6 +21,7 @@ import (
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/chainclient"
 	"github.com/posnet/posnet/controllers/desired"
+	"github.com/posnet/posnet/controllers/internal/addons"
 	"github.com/posnet/posnet/controllers/internal/apitls"
 	"github.com/posnet/posnet/controllers/internal/lists"
 	"github.com/posnet/posnet/hack/testing/tlstest"
@@ -130,10 +131,8 @@ func startWithTLS(t *testing.T, notAfter time.Time) (w *tlsCluster, authority []
 
 func (w *tlsCluster) endpoint() (desired.Endpoint, bool) {
 	w.t.Helper()
-	n := w.network()
-	o, err := w.r.subjects(n).observer.Observe(w.r.memoryOf(n).observe.WithPins(w.t.Context()))
-	w.must(err)
-	return addonsInput(o).APIEndpoint()
+	o := w.observation(w.r)
+	return (&addons.Input{Cluster: o.Cluster(), TLS: o.TLS}).APIEndpoint()
 }
 
 func (w *tlsCluster) wantEndpoint(scheme string, authorities ...[]byte) {

@@ -321,7 +321,7 @@ func TestCompanionsAreUpdatedWhileAStepForTheNodesKeepsFailing(t *testing.T) {
 		if args := export.Spec.Template.Spec.Containers[0].Args; slices.Contains(args, "--schema=other") != lasts {
 			t.Errorf("the failure lasts: %t, and the arguments are %q", lasts, args)
 		}
-		w.clock = w.clock.Add(failingTimeout)
+		w.clock = w.clock.Add(time.Minute) // after which failures are a problem
 	}
 	w.wantStalled(v1alpha1.ReasonReconcileFailing, "workload")
 }

@@ -4,8 +4,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"reflect"
 	"strings"
+	"sync/atomic"
 	"testing"
 
 	corev1 "k8s.io/api/core/v1"
@@ -357,16 +357,28 @@ func TestAnIdentityWithoutTheSecretGetsNoStake(t *testing.T) {
 	}
 }
 
+// askedForIdentity notes whether a node has been asked for its identity.
+type askedForIdentity struct {
+	*fakeCluster
+	asked atomic.Bool
+}
+
+func (a *askedForIdentity) Attest(ctx context.Context, host string, secret []byte, uid string, ordinal int32) (chain.Identity, error) {
+	a.asked.Store(true)
+	return a.fakeCluster.Attest(ctx, host, secret, uid, ordinal)
+}
+
 func TestAnIdentityThatChangesRestartsTheCollection(t *testing.T) {
 	t.Parallel()
 	w := newFakeCluster(t, `{}`)
-	r := w.operator()
+	r, nodes := w.operator(), &askedForIdentity{fakeCluster: w}
+	r.Nodes = nodes
 	w.must(w.reconcile(r))
 	w.kubernetes()
 	claim, swapped := desired.ClaimName(testName, 1), false
 	// Between the two rounds of one ceremony, a pod comes back with other keys.
 	w.before = func(call string) error {
-		if !swapped && call == fmt.Sprintf("get %T %s", &corev1.ConfigMap{}, desired.GenesisName(testName)) && len(r.memories) > 0 && !reflect.ValueOf(r.memories[request.NamespacedName].bootstrap).IsZero() {
+		if !swapped && call == fmt.Sprintf("get %T %s", &corev1.ConfigMap{}, desired.GenesisName(testName)) && nodes.asked.Load() {
 			w.disks[claim], swapped = w.newDisk(), true
 		}
 		return nil

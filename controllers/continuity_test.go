@@ -73,7 +73,7 @@ func (w *begunChain) failReconciles() {
 		return nil
 	}
 	for range 2 {
-		w.clock = w.clock.Add(failingTimeout)
+		w.clock = w.clock.Add(time.Minute) // after which failures are a problem
 		_ = w.reconcile(w.r)
 	}
 }

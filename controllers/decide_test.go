@@ -10,15 +10,15 @@ func TestDecideDependsOnlyOnItsArguments(t *testing.T) {
 	w := newFakeCluster(t, `{}`)
 	r := w.operator()
 	w.untilReady(r)
-	o, err := r.subjects(w.network()).observer.Observe(t.Context())
+	o, err := r.Observe(t.Context(), w.network())
 	w.must(err)
-	untouched, err := r.subjects(w.network()).observer.Observe(t.Context())
+	untouched, err := r.Observe(t.Context(), w.network())
 	w.must(err)
 	untouched.TreasuryKey = o.TreasuryKey // two copies of a key are not deeply equal
 
-	first, _, err := decide(o, carryOver{}, r.Config, w.clock)
+	first, _, err := r.Decide(o)
 	w.must(err)
-	second, _, err := decide(o, carryOver{}, r.Config, w.clock)
+	second, _, err := r.Decide(o)
 	w.must(err)
 
 	if !reflect.DeepEqual(first, second) {

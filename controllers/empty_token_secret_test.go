@@ -5,6 +5,7 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/posnet/posnet/controllers/internal/bootstrap"
 	"github.com/posnet/posnet/controllers/internal/view"
 )
 
@@ -31,7 +32,8 @@ func TestAnEmptyTokenSecretGetsAWarningIfTheAPIIsOpen(t *testing.T) {
 		}
 
 		o := &view.Observation{Network: n, Private: c.private}
-		w.must(r.subjects(n).bootstrap.EnsureTokenSecret(t.Context(), bootstrapInput(o)))
+		syncer := &bootstrap.Syncer{Objects: objectsOf(r, n)}
+		w.must(syncer.EnsureTokenSecret(t.Context(), &bootstrap.Input{Cluster: o.Cluster(), Private: o.Private}))
 		if got := eventsWith(r, "Warning EmptyTokenSecret"); len(got) != c.warnings {
 			t.Errorf("%s gives %q, want %d warnings", name, got, c.warnings)
 		}

@@ -8,7 +8,6 @@ import (
 	"fmt"
 	"io"
 	"log/slog"
-	"os"
 	"runtime/debug"
 	"strings"
 	"sync"
@@ -29,10 +28,10 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/tools/events"
-	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/fake"
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
+	ctrllog "sigs.k8s.io/controller-runtime/pkg/log"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 	"sigs.k8s.io/yaml"
 
@@ -129,10 +128,9 @@ const (
 	testName      = "demo"
 )
 
-func TestMain(m *testing.M) {
-	ctrl.SetLogger(logr.Discard())
+func init() {
+	ctrllog.SetLogger(logr.Discard())
 	debug.SetGCPercent(400) // the heap is small, and nearly all of it is garbage
-	os.Exit(m.Run())
 }
 
 // testScheme knows only what is used: the API in memory goes through all of it again and again.

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -134,7 +135,7 @@ func TestOnlyAnInvitationToTheSameChainReplacesTheFirst(t *testing.T) {
 	result, err := r.Reconcile(t.Context(), request)
 	w.must(err)
 	second := w.network().Status.Fingerprint
-	if result.RequeueAfter > invitationInterval || second == first {
+	if result.RequeueAfter > 5*time.Second || second == first {
 		t.Errorf("the next look is in %s, and the fingerprint is %s", result.RequeueAfter, second)
 	}
 	unchanged := func() {

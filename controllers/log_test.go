@@ -177,7 +177,7 @@ func TestTheLogSaysWhyAPodHasEnded(t *testing.T) {
 
 	// This logger drops no repeated line. nil is the memory of an operator that has just started.
 	unfiltered := slog.New(slog.NewJSONHandler(&log.output, nil))
-	statuslog.Terminations(unfiltered, []*view.Pod{{Pod: pod}}, r.memoryOf(w.network()).terminations)
+	statuslog.Terminations(unfiltered, []*view.Pod{{Pod: pod}}, r.Terminations(w.network()))
 	statuslog.Terminations(unfiltered, []*view.Pod{{Pod: pod}}, nil)
 	log.wantNo("OOMKilled")
 

@@ -10,7 +10,6 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/tools/events"
-	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
@@ -124,14 +123,6 @@ type Reconciler struct {
 	mu        sync.Mutex
 	memories  map[types.NamespacedName]*memory
 	endedPods observe.EndedPods // see [Reconciler.PodDeleted]
-}
-
-// New returns a reconciler on the manager's clients.
-func New(mgr ctrl.Manager, nodes Nodes, c Config) *Reconciler {
-	return &Reconciler{
-		Client: mgr.GetClient(), Reader: mgr.GetAPIReader(), Nodes: nodes,
-		Events: mgr.GetEventRecorder(FieldOwner), Log: slog.Default(), Config: c, Now: time.Now,
-	}
 }
 
 // Reconcile brings one network closer to its spec. steps.go lists the steps.

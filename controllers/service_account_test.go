@@ -20,11 +20,11 @@ func (w *fakeCluster) createServiceAccount(name string) {
 // wantServiceAccount checks the account of the nodes, and the one that a companion gets.
 func (w *fakeCluster) wantServiceAccount(r *Reconciler, want string) {
 	w.t.Helper()
-	o, err := r.subjects(w.network()).observer.Observe(w.t.Context())
+	o, err := r.Observe(w.t.Context(), w.network())
 	w.must(err)
-	d, _, err := decide(o, carryOver{}, r.Config, r.Now())
+	_, in, err := r.Decide(o)
 	w.must(err)
-	companion, err := desired.ComponentPod(d.workload.Input, "backup", nil, nil)
+	companion, err := desired.ComponentPod(in, "backup", nil, nil)
 	w.must(err)
 
 	for _, pod := range append(w.pods(), corev1.Pod{ObjectMeta: metav1.ObjectMeta{Name: "a companion"}, Spec: companion.Spec}) {

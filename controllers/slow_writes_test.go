@@ -37,7 +37,7 @@ func TestASlowWebhookHoldsAReconcileForOneWriteAndAllWritesGetTheirTurn(t *testi
 	w.declareTeam("payments")
 
 	result, err := w.r.Reconcile(t.Context(), request)
-	if err != nil || result.RequeueAfter != conflictRetryDelay || taken() != 1 {
+	if err != nil || result.RequeueAfter != 100*time.Millisecond || taken() != 1 {
 		t.Fatalf("the first reconcile ends with %+v, %v", result, err)
 	}
 	if n := w.network(); n.Status.ObservedGeneration != n.Generation {

@@ -300,9 +300,7 @@ func TestTheAddressOnAUserClaimIsKnownWithoutItsPod(t *testing.T) {
 	w.killPod(3)
 	w.loseStatus()
 
-	c := w.operator().newReconciliation(w.network())
-	o, err := c.observer.Observe(t.Context())
-	w.must(err)
+	o := w.observation(w.operator())
 	if got, _ := o.Validators().Address(3); got != w.validatorOf(3) {
 		t.Errorf("the address is %s, want %s", got, w.validatorOf(3))
 	}

@@ -28,7 +28,6 @@ import (
 	metricsserver "sigs.k8s.io/controller-runtime/pkg/metrics/server"
 
 	"github.com/posnet/posnet/api/v1alpha1"
-	"github.com/posnet/posnet/controllers"
 	"github.com/posnet/posnet/controllers/chainclient"
 	"github.com/posnet/posnet/controllers/desired"
 	"github.com/posnet/posnet/controllers/manager"
@@ -63,7 +62,7 @@ func run(ctx context.Context, o options) error {
 	nodes := chainclient.New(o.nodeTimeout)
 	defer nodes.CloseIdle()
 	if len(o.watchNamespaces) == 0 || len(namespaces.Served) > 0 { // a cache without namespaces would watch all
-		if err := manager.Add(mgr, controllers.New(mgr, nodes, o.Config), o.workers); err != nil {
+		if err := manager.Add(mgr, manager.NewReconciler(mgr, nodes, o.Config), o.workers); err != nil {
 			return err
 		}
 	}

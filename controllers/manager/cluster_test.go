@@ -526,7 +526,7 @@ func TestClusterManagerReactsToChanges(t *testing.T) {
 		Cache: cache.Options{DefaultNamespaces: map[string]cache.Config{c.namespace: {}}},
 	})
 	c.must(err)
-	r := controllers.New(mgr, silent{}, controllers.Config{Image: "posnet:test", ClusterDomain: "cluster.local", PollInterval: time.Hour})
+	r := manager.NewReconciler(mgr, silent{}, controllers.Config{Image: "posnet:test", ClusterDomain: "cluster.local", PollInterval: time.Hour})
 	c.must(manager.Add(mgr, r, 1))
 	ctx, cancel := context.WithCancel(t.Context())
 	stopped := make(chan error, 1)

@@ -5,6 +5,7 @@ package manager
 import (
 	"context"
 	"fmt"
+	"log/slog"
 	"time"
 
 	appsv1 "k8s.io/api/apps/v1"
@@ -25,6 +26,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/controllers"
 	"github.com/posnet/posnet/controllers/desired"
 )
 
@@ -64,6 +66,14 @@ func deletedPods(watcher podWatcher) handler.EventHandler {
 				watcher.PodDeleted(pod)
 			}
 		},
+	}
+}
+
+// NewReconciler returns a reconciler on the manager's clients.
+func NewReconciler(mgr ctrl.Manager, nodes controllers.Nodes, c controllers.Config) *controllers.Reconciler {
+	return &controllers.Reconciler{
+		Client: mgr.GetClient(), Reader: mgr.GetAPIReader(), Nodes: nodes,
+		Events: mgr.GetEventRecorder(controllers.FieldOwner), Log: slog.Default(), Config: c, Now: time.Now,
 	}
 }
 
