@@ -104,9 +104,9 @@ linters:
   exclusions:
     generated: lax
     rules:
-      - path: _test\.go
+      - path: _test\.go|^controllers/internal/fakecluster/
         linters: [bodyclose, errcheck, errorlint, gocyclo, gosec, noctx, unparam, gocritic]
-      - path: _test\.go
+      - path: _test\.go|^controllers/internal/fakecluster/
         text: "exported: "
         linters: [revive]
       # In a group of constants or errors a comment is a sentence about what it means, not a repetition of the name.

@@ -1,4 +1,4 @@
-package controllers
+package controllers_test
 
 import (
 	"context"
@@ -15,8 +15,10 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/controllers"
 	"github.com/posnet/posnet/controllers/chainclient"
 	"github.com/posnet/posnet/controllers/desired"
+	"github.com/posnet/posnet/controllers/internal/fakecluster"
 	"github.com/posnet/posnet/controllers/internal/problem"
 	"github.com/posnet/posnet/node/httpapi/api"
 )
@@ -29,8 +31,8 @@ const (
 
 // dnsCluster has nodes that find each other only in the domains for which its DNS answers.
 type dnsCluster struct {
-	*fakeCluster
-	r        *Reconciler
+	*fakecluster.Cluster
+	r        *controllers.Reconciler
 	answers  []string
 	detected string
 	halted   bool // all nodes wait for validators, whatever their connections
@@ -39,15 +41,15 @@ type dnsCluster struct {
 // newDNSCluster has an operator with the default domain, and has not reconciled yet.
 func newDNSCluster(t *testing.T, spec, detected string, answers ...string) *dnsCluster {
 	t.Helper()
-	w := &dnsCluster{fakeCluster: newFakeCluster(t, spec), answers: answers, detected: detected}
-	w.unready = map[int32]bool{}
+	w := &dnsCluster{Cluster: fakecluster.New(t, spec), answers: answers, detected: detected}
+	w.Unready = map[int32]bool{}
 	w.configure(defaultDomain)
 	return w
 }
 
 // configure restarts the operator with a domain.
 func (w *dnsCluster) configure(domain string) {
-	w.r = w.operator()
+	w.r = w.Operator()
 	w.r.Nodes = w
 	c := &w.r.Config
 	c.ClusterDomain, c.DetectedDomain, c.HelmRelease, c.Namespace = domain, w.detected, "own", "ops"
@@ -59,20 +61,20 @@ func (w *dnsCluster) resolves(pod *corev1.Pod) bool {
 
 // waits reports whether a node lacks peers. The only validator of a genesis needs none.
 func (w *dnsCluster) waits(host string) bool {
-	d, ordinal, err := w.host(host)
-	if err != nil || d.genesis == nil {
+	d, ordinal, err := w.Host(host)
+	if err != nil || d.StartedFrom == nil {
 		return false
 	}
-	return w.halted || !w.isConnected(host) && (ordinal > 0 || len(d.genesis.Validators) > 1)
+	return w.halted || !w.isConnected(host) && (ordinal > 0 || len(d.StartedFrom.Validators) > 1)
 }
 
 func (w *dnsCluster) isConnected(host string) bool {
-	pods, _ := w.running()
+	pods, _ := w.Running()
 	return slices.ContainsFunc(pods, func(p corev1.Pod) bool { return p.Status.PodIP == host && w.resolves(&p) })
 }
 
 func (w *dnsCluster) Node(ctx context.Context, host string) (chainclient.Node, error) {
-	n, err := w.fakeCluster.Node(ctx, host)
+	n, err := w.Cluster.Node(ctx, host)
 	if w.waits(host) {
 		n.Reason = api.ReasonListening
 	}
@@ -88,44 +90,44 @@ func (w *dnsCluster) Peers(_ context.Context, host, _ string) (chainclient.Peers
 
 // run lets rounds of 15 s pass.
 func (w *dnsCluster) run(rounds int) {
-	w.t.Helper()
+	w.T.Helper()
 	for range rounds {
-		w.runFor(w.r, 1, 15*time.Second)
-		for _, p := range w.pods() {
-			ordinal, _ := desired.Ordinal(testName, p.Name)
-			w.unready[ordinal] = w.waits(p.Status.PodIP)
+		w.RunFor(w.r, 1, 15*time.Second)
+		for _, p := range w.Pods() {
+			ordinal, _ := desired.Ordinal(fakecluster.Name, p.Name)
+			w.Unready[ordinal] = w.waits(p.Status.PodIP)
 		}
-		w.kubelet()
+		w.Kubelet()
 	}
 }
 
 func (w *dnsCluster) wantStable() {
-	w.t.Helper()
-	if status := w.network().Status; status.Reason != v1alpha1.ReasonStable {
-		w.t.Fatalf("the network is not Stable: %+v", status.Conditions)
+	w.T.Helper()
+	if status := w.Network().Status; status.Reason != v1alpha1.ReasonStable {
+		w.T.Fatalf("the network is not Stable: %+v", status.Conditions)
 	}
-	w.wantRest(w.r)
+	w.WantRest(w.r)
 }
 
 func TestAWrongClusterDomainIsNamedAndItsCorrectionHealsTheNetwork(t *testing.T) {
 	t.Parallel()
 	w := newDNSCluster(t, `{}`, realDomain, realDomain)
 	w.run(7)
-	w.wantStalled(v1alpha1.ReasonWrongClusterDomain, defaultDomain, domainCommand+";", "--cluster-domain="+realDomain)
+	w.WantStalled(v1alpha1.ReasonWrongClusterDomain, defaultDomain, domainCommand+";", "--cluster-domain="+realDomain)
 
 	w.configure(realDomain)
 	w.run(6)
 	w.wantStable()
 	config := &corev1.ConfigMap{}
-	w.get(w.pods()[0].Spec.Volumes[0].ConfigMap.Name, config)
-	wantOnlyDomain(t, realDomain, w.pods(), config)
+	w.Get(w.Pods()[0].Spec.Volumes[0].ConfigMap.Name, config)
+	wantOnlyDomain(t, realDomain, w.Pods(), config)
 }
 
 func TestACorrectionHealsAlsoWhereTheRealDomainIsUnknown(t *testing.T) {
 	t.Parallel()
 	w := newDNSCluster(t, `{}`, "", realDomain)
 	w.run(7)
-	w.wantNoProblem()
+	w.WantNoProblem()
 
 	w.configure(realDomain)
 	w.run(6)
@@ -134,19 +136,19 @@ func TestACorrectionHealsAlsoWhereTheRealDomainIsUnknown(t *testing.T) {
 
 func TestACorrectionKeepsTheValidatorThatWorks(t *testing.T) {
 	t.Parallel()
-	w := newDNSCluster(t, onePod, realDomain, realDomain)
+	w := newDNSCluster(t, fakecluster.OnePod, realDomain, realDomain)
 	w.run(6)
 	w.wantStable()
-	first := w.podUIDAt(0)
+	first := w.PodUIDAt(0)
 
-	w.scaleTo(2)
+	w.ScaleTo(2)
 	w.run(5)
-	w.wantStalled(v1alpha1.ReasonWrongClusterDomain, domainCommand)
+	w.WantStalled(v1alpha1.ReasonWrongClusterDomain, domainCommand)
 
 	w.configure(realDomain)
 	w.run(8)
 	w.wantStable()
-	if w.podUIDAt(0) != first {
+	if w.PodUIDAt(0) != first {
 		t.Error("the first validator was restarted")
 	}
 }
@@ -160,7 +162,7 @@ func TestAnotherClusterDomainRestartsNoNetworkThatDoesNotNeedIt(t *testing.T) {
 		next           string
 	}{
 		"DNS answers for both":       {`{}`, realDomain, both, realDomain},
-		"a single validator":         {onePod, realDomain, []string{realDomain}, realDomain},
+		"a single validator":         {fakecluster.OnePod, realDomain, []string{realDomain}, realDomain},
 		"a mistyped value":           {`{}`, defaultDomain, []string{defaultDomain}, "typo"},
 		"the real domain is unknown": {`{}`, "", []string{defaultDomain}, "typo"},
 	} {
@@ -169,7 +171,7 @@ func TestAnotherClusterDomainRestartsNoNetworkThatDoesNotNeedIt(t *testing.T) {
 			w := newDNSCluster(t, c.spec, c.detected, c.answers...)
 			w.run(6)
 			w.wantStable()
-			pods, generation := w.podIdentities(), w.set().Generation
+			pods, generation := w.PodIdentities(), w.Set().Generation
 
 			w.configure(c.next)
 			w.run(3)
@@ -177,9 +179,9 @@ func TestAnotherClusterDomainRestartsNoNetworkThatDoesNotNeedIt(t *testing.T) {
 
 			w.halted = true // nodes that wait are not enough to blame the domain
 			w.run(4)
-			w.wantSamePods(pods)
-			if w.set().Generation != generation || w.network().Status.Reason == v1alpha1.ReasonWrongClusterDomain {
-				t.Errorf("the StatefulSet has changed, or the reason is wrong: %s", w.network().Status.Reason)
+			w.WantSamePods(pods)
+			if w.Set().Generation != generation || w.Network().Status.Reason == v1alpha1.ReasonWrongClusterDomain {
+				t.Errorf("the StatefulSet has changed, or the reason is wrong: %s", w.Network().Status.Reason)
 			}
 		})
 	}
@@ -199,50 +201,50 @@ func wantOnlyDomain(t *testing.T, domain string, objects ...any) {
 
 func TestCompanionsFollowAnotherClusterDomainOnlyIfTheyNeedIt(t *testing.T) {
 	t.Parallel()
-	w := newCompanyCluster(t)
-	w.edit(func(n *v1alpha1.PoSNetwork) {
+	w := fakecluster.NewCompanyCluster(t)
+	w.Edit(func(n *v1alpha1.PoSNetwork) {
 		n.Spec.Backup.PodTemplate = &v1alpha1.CompanionTemplate{Env: []v1alpha1.EnvVar{{Name: "HTTPS_PROXY", Value: "proxy:3128"}}}
 	})
-	w.until("the network is well", w.isWell)
-	before := w.companionPods()
+	w.Until("the network is well", w.IsWell)
+	before := w.CompanionPods()
 	configure := func(domain string) {
-		w.r.Config.ClusterDomain, w.r.Config.DetectedDomain = domain, realDomain
-		w.round()
-		w.round()
-		if now := w.companionPods(); !slices.Equal(now, before) {
+		w.R.Config.ClusterDomain, w.R.Config.DetectedDomain = domain, realDomain
+		w.Round()
+		w.Round()
+		if now := w.CompanionPods(); !slices.Equal(now, before) {
 			t.Fatalf("the domain %s has replaced pods that work: %v, before %v", domain, now, before)
 		}
 	}
 	read := func(name string, o client.Object) any {
-		w.get(name, o)
+		w.Get(name, o)
 		return o
 	}
 
 	configure("typo")
-	wantOnlyDomain(t, defaultDomain, read(verifierName, &batchv1.CronJob{}))
+	wantOnlyDomain(t, defaultDomain, read(fakecluster.VerifierName, &batchv1.CronJob{}))
 	configure(realDomain)
-	wantOnlyDomain(t, realDomain, read(verifierName, &batchv1.CronJob{}))
+	wantOnlyDomain(t, realDomain, read(fakecluster.VerifierName, &batchv1.CronJob{}))
 
-	for _, name := range []string{writerName, deskName} {
+	for _, name := range []string{fakecluster.WriterName, fakecluster.DeskName} {
 		pod := &corev1.Pod{}
-		w.get(name, pod)
+		w.Get(name, pod)
 		pod.Status.ContainerStatuses[0].Ready = false
-		w.must(w.api.Status().Update(t.Context(), pod))
+		w.Must(w.API.Status().Update(t.Context(), pod))
 	}
-	w.round()
-	wantOnlyDomain(t, realDomain, read(writerName, &appsv1.Deployment{}), read(deskName, &appsv1.Deployment{}))
+	w.Round()
+	wantOnlyDomain(t, realDomain, read(fakecluster.WriterName, &appsv1.Deployment{}), read(fakecluster.DeskName, &appsv1.Deployment{}))
 }
 
 func TestTheCompanionOfASingleValidatorGetsTheAdviceOnce(t *testing.T) {
 	t.Parallel()
-	c := Config{ClusterDomain: defaultDomain, DetectedDomain: realDomain, HelmRelease: "own", Namespace: "ops"}
+	c := controllers.Config{ClusterDomain: defaultDomain, DetectedDomain: realDomain, HelmRelease: "own", Namespace: "ops"}
 	lookup := "lookup demo-0.demo-p2p.default.svc.cluster.local.: no such host"
 	status := &v1alpha1.PoSNetworkStatus{Replicas: 1, Conditions: []metav1.Condition{
 		{Type: v1alpha1.ConditionBackedUp, Status: metav1.ConditionFalse, Message: lookup + strings.Repeat(".", 900)},
 		{Type: v1alpha1.ConditionBooksCurrent, Status: metav1.ConditionFalse, Message: "the database is down"},
 	}}
-	c.installation().AdviseCompanionsOnDomain(defaultDomain, status)
-	c.installation().AdviseCompanionsOnDomain(defaultDomain, status)
+	c.Installation().AdviseCompanionsOnDomain(defaultDomain, status)
+	c.Installation().AdviseCompanionsOnDomain(defaultDomain, status)
 
 	backup, books := status.Conditions[0].Message, status.Conditions[1].Message
 	if strings.Count(backup, domainCommand) != 1 || len(backup) > problem.MaxMessage || strings.Contains(books, "helm") {

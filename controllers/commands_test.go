@@ -1,4 +1,4 @@
-package controllers
+package controllers_test
 
 import (
 	"io/fs"
@@ -9,14 +9,16 @@ import (
 	"testing"
 
 	corev1 "k8s.io/api/core/v1"
+
+	"github.com/posnet/posnet/controllers/internal/fakecluster"
 )
 
 func TestAnEventNamesTheNamespaceOfItsCommand(t *testing.T) {
 	t.Parallel()
-	w := newFakeCluster(t, `{}`)
-	r := w.operator()
-	r.objects(w.network()).Eventf(nil, corev1.EventTypeNormal, "Advice", "Advise", "run kubectl logs %s", "demo-0")
-	wantOneEvent(t, r, "Normal Advice", "kubectl -n default logs demo-0")
+	w := fakecluster.New(t, `{}`)
+	r := w.Operator()
+	r.Objects(w.Network()).Eventf(nil, corev1.EventTypeNormal, "Advice", "Advise", "run kubectl logs %s", "demo-0")
+	fakecluster.WantOneEvent(t, r, "Normal Advice", "kubectl -n default logs demo-0")
 }
 
 func TestNoPunctuationFollowsTheLastArgumentOfACommand(t *testing.T) {

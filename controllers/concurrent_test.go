@@ -1,4 +1,4 @@
-package controllers
+package controllers_test
 
 import (
 	"io/fs"
@@ -9,24 +9,9 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/posnet/posnet/controllers/internal/fakecluster"
 	"github.com/posnet/posnet/hack/testing/require"
 )
-
-// concurrentCalls has, for each file that calls parallel.Map, a test that reaches the call. Of this package, `make race`
-// runs only these tests. The rest of a reconcile is sequential, and all tests would take many minutes there.
-var concurrentCalls = map[string]func(*testing.T){
-	"internal/bootstrap/ceremony.go":    TestAnIdentityWithoutTheSecretGetsNoStake,
-	"internal/deliveries/deliveries.go": TestBooksFollowAPaymentThatTheStatusPassesForAnotherReason,
-	"internal/deliveries/removed.go":    TestRemovingAnExportAndAWebhookDeletesOnlyWhatHoldsNoData,
-	"internal/observe/continuity.go":    TestASecondChainIsReportedUntilAPersonAcceptsIt,
-	"internal/observe/images.go":        TestAnImageThatIsTooOldIsReportedReadAndReplaced,
-	"internal/observe/isolation.go":     TestAWrongClusterDomainIsNamedAndItsCorrectionHealsTheNetwork,
-	"internal/observe/nodes.go":         TestARolloutWaitsUntilOnePodAcceptsItsToken,
-	"internal/observe/privacy.go":       TestOnlyAttestedPodsAndDeclaredGuestsAreListed,
-	"internal/observe/tls.go":           TestANewAuthorityRestartsNoPodAndTheOldOneStaysWhileAPodServesIt,
-	"internal/observe/topology.go":      TestARelayStaysUntilOtherOwnersReachTheSecond,
-	"internal/trustedblock/choose.go":   TestNoBlockIsTrustedThatNodesDisagreeAbout,
-}
 
 func TestEveryConcurrentCallHasATestForTheRaceDetector(t *testing.T) {
 	t.Parallel()
@@ -43,7 +28,25 @@ func TestEveryConcurrentCallHasATestForTheRaceDetector(t *testing.T) {
 	}))
 
 	slices.Sort(callers)
-	if listed := slices.Sorted(maps.Keys(concurrentCalls)); !slices.Equal(listed, callers) {
-		t.Errorf("concurrentCalls lists\n%q, but parallel.Map is called in\n%q", listed, callers)
+	if listed := slices.Sorted(maps.Keys(fakecluster.ConcurrentCalls)); !slices.Equal(listed, callers) {
+		t.Errorf("fakecluster.ConcurrentCalls lists\n%q, but parallel.Map is called in\n%q", listed, callers)
 	}
+
+	// The race detector runs only in the packages of those files, and in this one.
+	for caller, test := range fakecluster.ConcurrentCalls {
+		if !declares(t, path.Dir(caller), test) && !declares(t, ".", test) {
+			t.Errorf("%s is neither beside %s nor in this package", test, caller)
+		}
+	}
+}
+
+func declares(t *testing.T, dir, test string) bool {
+	t.Helper()
+	files, err := fs.Glob(os.DirFS("."), path.Join(dir, "*_test.go"))
+	require.NoError(t, err)
+	return slices.ContainsFunc(files, func(name string) bool {
+		text, err := os.ReadFile(name)
+		require.NoError(t, err)
+		return strings.Contains(string(text), "\nfunc "+test+"(")
+	})
 }

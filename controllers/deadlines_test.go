@@ -1,4 +1,4 @@
-package controllers
+package controllers_test
 
 import (
 	"context"
@@ -11,18 +11,19 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
 	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/controllers/internal/fakecluster"
 )
 
 // A silent webhook holds an eviction for up to 30 s, and may then let it pass.
 func TestAnEvictionThatHasToWaitIsDecidedAgain(t *testing.T) {
 	t.Parallel()
-	w := newFakeCluster(t, `{}`)
-	r := w.operator()
-	w.untilReady(r)
-	w.edit(func(n *v1alpha1.PoSNetwork) { n.Spec.Image.Tag = "v2" })
+	w := fakecluster.New(t, `{}`)
+	r := w.Operator()
+	w.UntilReady(r)
+	w.Edit(func(n *v1alpha1.PoSNetwork) { n.Spec.Image.Tag = "v2" })
 
 	attempts, began := 0, time.Now()
-	hooks := w.hooks()
+	hooks := w.Hooks()
 	hooks.SubResourceCreate = func(
 		ctx context.Context, _ client.Client, _ string, _, _ client.Object, _ ...client.SubResourceCreateOption,
 	) error {
@@ -34,27 +35,27 @@ func TestAnEvictionThatHasToWaitIsDecidedAgain(t *testing.T) {
 		return fmt.Errorf("wait for the webhook: %w", context.DeadlineExceeded)
 	}
 	usual := r.Client
-	r.Client = interceptor.NewClient(w.api, hooks)
-	w.rounds(r, 4)
+	r.Client = interceptor.NewClient(w.API, hooks)
+	w.Rounds(r, 4)
 	if attempts == 0 {
 		t.Fatal("no eviction was attempted")
 	}
-	if c := w.condition(v1alpha1.ConditionReady); c.Status != metav1.ConditionTrue {
+	if c := w.Condition(v1alpha1.ConditionReady); c.Status != metav1.ConditionTrue {
 		t.Errorf("Ready is %+v", c)
 	}
 
 	r.Client = usual
-	w.rounds(r, 10)
-	if got := w.tags(); got != "v2 v2 v2 v2" {
+	w.Rounds(r, 10)
+	if got := w.Tags(); got != "v2 v2 v2 v2" {
 		t.Errorf("pods run %s after evictions are allowed again", got)
 	}
 }
 
 func TestARequestCannotHoldAWorkerWithoutLimit(t *testing.T) {
 	t.Parallel()
-	w := newFakeCluster(t, `{}`)
-	r := w.operator()
-	r.Client = interceptor.NewClient(w.api, interceptor.Funcs{
+	w := fakecluster.New(t, `{}`)
+	r := w.Operator()
+	r.Client = interceptor.NewClient(w.API, interceptor.Funcs{
 		Get: func(ctx context.Context, c client.WithWatch, key client.ObjectKey, o client.Object, _ ...client.GetOption) error {
 			if _, ok := ctx.Deadline(); !ok {
 				t.Errorf("get %T has no deadline", o)
@@ -62,5 +63,5 @@ func TestARequestCannotHoldAWorkerWithoutLimit(t *testing.T) {
 			return c.Get(ctx, key, o)
 		},
 	})
-	w.must(w.reconcile(r))
+	w.Must(w.Reconcile(r))
 }

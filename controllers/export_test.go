@@ -6,6 +6,7 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/desired"
+	"github.com/posnet/posnet/controllers/internal/diagnose"
 	"github.com/posnet/posnet/controllers/internal/kube"
 	"github.com/posnet/posnet/controllers/internal/view"
 )
@@ -28,6 +29,8 @@ var (
 	NetworkCondition        = networkCondition
 	NetworkValidatorsAbsent = networkValidatorsAbsent
 )
+
+func (c Config) Installation() diagnose.Installation { return c.installation() }
 
 func (r *Reconciler) Objects(n *v1alpha1.PoSNetwork) *kube.Objects { return r.objects(n) }
 

@@ -1,14 +1,11 @@
 package controllers
 
 import (
-	"errors"
 	"fmt"
 	"slices"
 	"strings"
 	"testing"
-	"time"
 
-	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/testutil"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
@@ -77,36 +74,6 @@ func TestANewNetworkHasNoSeriesOfTheOneBefore(t *testing.T) {
 	}
 }
 
-// A webhook that is away refuses the operator's writes and new pods alike: what was true before must not silence PosnetNetworkDown.
-func TestMetricsReportANetworkThatCannotBeChanged(t *testing.T) {
-	w := newFakeCluster(t, `{}`)
-	r := w.operator()
-	t.Cleanup(func() { forgetMetrics(request.NamespacedName) })
-	w.untilReady(r)
-	w.edit(func(n *v1alpha1.PoSNetwork) { n.Spec.PodTemplate.Labels = map[string]string{"a": "b"} })
-	w.before = func(call string) error {
-		if call == "apply" {
-			return errors.New("failed calling webhook")
-		}
-		return nil
-	}
-	for _, p := range w.pods() {
-		w.down[p.Status.PodIP] = true
-	}
-	w.clock = w.clock.Add(time.Minute)
-	if w.reconcile(r) == nil {
-		t.Fatal("the operator does not write")
-	}
-	labels := prometheus.Labels{"namespace": testNamespace, "name": testName, "type": v1alpha1.ConditionAvailable, "reason": v1alpha1.ReasonQuorumOnline}
-	if networkCondition.Delete(labels) {
-		t.Error("no node answers, and the metrics report a quorum online")
-	}
-	labels["reason"] = v1alpha1.ReasonNotYetKnown
-	if !networkCondition.Delete(labels) {
-		t.Error("the metrics do not report that no node answers")
-	}
-}
-
 // Otherwise the alert about a failing export would outlive the export.
 func TestTheSeriesOfAnExportFollowItsStateAndEndWithIt(t *testing.T) {
 	n := &v1alpha1.PoSNetwork{ObjectMeta: metav1.ObjectMeta{Namespace: "removed", Name: "removed"}}
@@ -154,25 +121,6 @@ func TestTheSeriesOfADeskFollowsItsStateAndEndsWithIt(t *testing.T) {
 	r.updateMetrics(&view.Observation{Network: n}, &v1alpha1.PoSNetworkStatus{})
 	if left := testutil.CollectAndCount(networkDesk) - before; left != 0 {
 		t.Errorf("%d series are left", left)
-	}
-}
-
-func TestTheExpiryOfACertificateIsExportedWhileItIsServed(t *testing.T) {
-	t.Cleanup(func() { forgetMetrics(request.NamespacedName) })
-	end := time.Unix(1_700_000_000, 0).Add(time.Hour)
-	w, _ := startWithTLS(t, end)
-	w.runFor(w.r, 2, time.Hour)
-
-	expiry := testutil.ToFloat64(certificateExpiry.WithLabelValues(testNamespace, testName))
-	remaining := testutil.ToFloat64(certificateRemaining.WithLabelValues(testNamespace, testName))
-	if expiry != float64(end.Unix()) || remaining >= 0 {
-		t.Errorf("the expiry is %.0f, in %.0f seconds, want %d, in the past", expiry, remaining, end.Unix())
-	}
-
-	w.edit(func(n *v1alpha1.PoSNetwork) { n.Spec.Stopped = true })
-	w.runFor(w.r, 1, time.Second)
-	if certificateExpiry.DeleteLabelValues(testNamespace, testName) || certificateRemaining.DeleteLabelValues(testNamespace, testName) {
-		t.Error("a stopped network would raise the alerts of its certificate")
 	}
 }
 

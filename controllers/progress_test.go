@@ -1,4 +1,4 @@
-package controllers
+package controllers_test
 
 import (
 	"context"
@@ -14,46 +14,13 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/controllers"
 	"github.com/posnet/posnet/controllers/chainclient"
 	"github.com/posnet/posnet/controllers/desired"
+	"github.com/posnet/posnet/controllers/internal/fakecluster"
 	"github.com/posnet/posnet/controllers/internal/view"
 	"github.com/posnet/posnet/node/httpapi/api"
 )
-
-// readyNetwork is a network at rest, and its operator.
-func readyNetwork(t *testing.T, spec string) (*fakeCluster, *Reconciler) {
-	t.Helper()
-	w := newFakeCluster(t, spec)
-	r := w.operator()
-	w.untilReady(r)
-	return w, r
-}
-
-const onePod = `{validators: {replicas: 1}}`
-
-// everyMinute reconciles now and after each of so many minutes. Kubernetes does nothing meanwhile.
-func (w *fakeCluster) everyMinute(r *Reconciler, minutes int) {
-	w.t.Helper()
-	w.must(w.reconcile(r))
-	for range minutes {
-		w.clock = w.clock.Add(time.Minute)
-		w.must(w.reconcile(r))
-	}
-}
-
-func (w *fakeCluster) wantStalled(reason string, texts ...string) {
-	w.t.Helper()
-	for _, text := range texts {
-		w.wantCondition(v1alpha1.ConditionDegraded, metav1.ConditionTrue, reason, text)
-		w.wantCondition(v1alpha1.ConditionStalled, metav1.ConditionTrue, reason, text)
-	}
-	w.wantCondition(v1alpha1.ConditionReconciling, metav1.ConditionFalse, v1alpha1.ConditionStalled, "")
-}
-
-func (w *fakeCluster) wantNoProblem() {
-	w.t.Helper()
-	w.wantCondition(v1alpha1.ConditionDegraded, metav1.ConditionFalse, v1alpha1.ReasonAsExpected, "")
-}
 
 func TestAPodThatStaysTerminatingIsReported(t *testing.T) {
 	t.Parallel()
@@ -63,115 +30,117 @@ func TestAPodThatStaysTerminatingIsReported(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			w, r := readyNetwork(t, onePod)
-			pod := &w.pods()[0]
+			w, r := fakecluster.ReadyNetwork(t, fakecluster.OnePod)
+			pod := &w.Pods()[0]
 			pod.Finalizers = []string{"example.com/hold"}
 			change(pod)
-			w.must(w.api.Update(t.Context(), pod))
-			w.must(w.api.Delete(t.Context(), pod))
-			gracePeriodEnd := w.pods()[0].DeletionTimestamp.Time
+			w.Must(w.API.Update(t.Context(), pod))
+			w.Must(w.API.Delete(t.Context(), pod))
+			gracePeriodEnd := w.Pods()[0].DeletionTimestamp.Time
 
-			w.clock = gracePeriodEnd.Add(59 * time.Second)
-			w.must(w.reconcile(r))
-			w.wantNoProblem()
+			w.Clock = gracePeriodEnd.Add(59 * time.Second)
+			w.Must(w.Reconcile(r))
+			w.WantNoProblem()
 
-			w.clock = gracePeriodEnd.Add(time.Minute)
-			w.must(w.reconcile(w.operator()))
-			w.wantStalled(v1alpha1.ReasonPodStuck, "kubectl taint node machine-0", "example.com/hold", "kubectl patch pod demo-0")
+			w.Clock = gracePeriodEnd.Add(time.Minute)
+			w.Must(w.Reconcile(w.Operator()))
+			w.WantStalled(v1alpha1.ReasonPodStuck, "kubectl taint node machine-0", "example.com/hold", "kubectl patch pod demo-0")
 		})
 	}
 }
 
 func TestTheDeadlineOfAWaitSurvivesRestartsOfTheOperator(t *testing.T) {
 	t.Parallel()
-	w, _ := readyNetwork(t, onePod)
-	w.killPod(0) // and the StatefulSet controller is down
+	w, _ := fakecluster.ReadyNetwork(t, fakecluster.OnePod)
+	w.KillPod(0) // and the StatefulSet controller is down
 	for range 5 {
-		w.must(w.reconcile(w.operator()))
-		w.wantNoProblem()
-		w.clock = w.clock.Add(time.Minute)
+		w.Must(w.Reconcile(w.Operator()))
+		w.WantNoProblem()
+		w.Clock = w.Clock.Add(time.Minute)
 	}
 
-	r := w.operator()
-	w.must(w.reconcile(r))
-	w.wantStalled(v1alpha1.ReasonNoProgress, "0 of 1 pods exist", "kubectl describe statefulset demo")
+	r := w.Operator()
+	w.Must(w.Reconcile(r))
+	w.WantStalled(v1alpha1.ReasonNoProgress, "0 of 1 pods exist", "kubectl describe statefulset demo")
 
-	w.untilReady(r)
-	w.rounds(r, 1)
-	w.wantNoProblem()
-	if progress := w.network().Status.Progress; progress != nil {
+	w.UntilReady(r)
+	w.Rounds(r, 1)
+	w.WantNoProblem()
+	if progress := w.Network().Status.Progress; progress != nil {
 		t.Errorf("status.progress is %+v at rest", progress)
 	}
 }
 
 func TestCatchingUpIsProgressOnlyWhileTheHeightGrows(t *testing.T) {
 	t.Parallel()
-	w, r := readyNetwork(t, onePod)
+	w, r := fakecluster.ReadyNetwork(t, fakecluster.OnePod)
 	var height, step uint64 = 1, 100
-	r.Nodes = &bent{fakeCluster: w, node: func(_ string, n *chainclient.Node) {
+	r.Nodes = &fakecluster.AlteredNodes{Cluster: w, NodeAnswer: func(_ string, n *chainclient.Node) {
 		height += step
 		n.State, n.Height = api.StateCatchingUp, height
 	}}
-	w.everyMinute(r, 7)
-	w.wantNoProblem()
+	w.EveryMinute(r, 7)
+	w.WantNoProblem()
 
 	step = 0
-	w.everyMinute(r, 5)
-	w.wantStalled(v1alpha1.ReasonNoProgress, "CatchingUp", "kubectl exec demo-0 -- posnet doctor")
+	w.EveryMinute(r, 5)
+	w.WantStalled(v1alpha1.ReasonNoProgress, "CatchingUp", "kubectl exec demo-0 -- posnet doctor")
 
 	step = 100
-	w.must(w.reconcile(r))
-	w.wantNoProblem()
+	w.Must(w.Reconcile(r))
+	w.WantNoProblem()
 }
 
 func TestOnlyTheProgressOfADownloadIsAMilestone(t *testing.T) {
 	t.Parallel()
 	download := &api.Download{Progress: "25 %", Problem: "a peer is slow"}
 	v := &view.Pod{Node: &api.Node{Reason: api.ReasonJoiningBySnapshot, Message: "a peer is slow, at 25 %", Download: download}}
-	if got := catchUpProgress(v); got != download.Progress {
+	if got := controllers.CatchUpProgress(v); got != download.Progress {
 		t.Errorf("the milestone is %q, want %q", got, download.Progress)
 	}
 }
 
 func TestAlternatingBetweenStatesIsNoProgress(t *testing.T) {
 	t.Parallel()
-	w, r := readyNetwork(t, onePod)
-	r.Nodes = &bent{fakeCluster: w, node: func(_ string, n *chainclient.Node) {
-		n.State, n.Height = []string{api.StateStarting, api.StateCatchingUp}[w.clock.Minute()%2], 3
+	w, r := fakecluster.ReadyNetwork(t, fakecluster.OnePod)
+	r.Nodes = &fakecluster.AlteredNodes{Cluster: w, NodeAnswer: func(_ string, n *chainclient.Node) {
+		n.State, n.Height = []string{api.StateStarting, api.StateCatchingUp}[w.Clock.Minute()%2], 3
 	}}
-	w.everyMinute(r, 7)
-	w.wantStalled(v1alpha1.ReasonNoProgress, "validator 0")
+	w.EveryMinute(r, 7)
+	w.WantStalled(v1alpha1.ReasonNoProgress, "validator 0")
 }
 
 func TestWaitingForAnInvitationHasNoDeadline(t *testing.T) {
 	t.Parallel()
-	w := newFakeCluster(t, `{validators: {replicas: 1}, join: {invitation: invitation}}`)
-	r := w.operator()
-	w.rounds(r, 3)
-	w.everyMinute(r, 7)
-	w.wantCondition(v1alpha1.ConditionReconciling, metav1.ConditionTrue, v1alpha1.ReasonWaitingForInvitation, "")
+	w := fakecluster.New(t, `{validators: {replicas: 1}, join: {invitation: invitation}}`)
+	r := w.Operator()
+	w.Rounds(r, 3)
+	w.EveryMinute(r, 7)
+	w.WantCondition(v1alpha1.ConditionReconciling, metav1.ConditionTrue, v1alpha1.ReasonWaitingForInvitation, "")
 }
 
 // failingStatus are nodes that report on themselves, but not on the chain.
-type failingStatus struct{ *fakeCluster }
+type failingStatus struct{ *fakecluster.Cluster }
 
 func (failingStatus) Status(context.Context, string, string) (chainclient.Status, error) {
-	return chainclient.Status{}, errDown
+	return chainclient.Status{}, fakecluster.ErrDown
 }
 
 func TestTheErrorOfANodeReachesTheStatus(t *testing.T) {
 	t.Parallel()
-	for name, nodes := range map[string]func(*fakeCluster) Nodes{
-		"its state":   func(w *fakeCluster) Nodes { return silentNodes{w} },
-		"the chain":   func(w *fakeCluster) Nodes { return failingStatus{w} },
-		"the account": func(w *fakeCluster) Nodes { return &bent{fakeCluster: w, account: func() error { return errDown }} },
+	for name, nodes := range map[string]func(*fakecluster.Cluster) controllers.Nodes{
+		"its state": func(w *fakecluster.Cluster) controllers.Nodes { return silentNodes{w} },
+		"the chain": func(w *fakecluster.Cluster) controllers.Nodes { return failingStatus{w} },
+		"the account": func(w *fakecluster.Cluster) controllers.Nodes {
+			return &fakecluster.AlteredNodes{Cluster: w, AccountAnswer: func() error { return fakecluster.ErrDown }}
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			w, r := readyNetwork(t, onePod)
+			w, r := fakecluster.ReadyNetwork(t, fakecluster.OnePod)
 			r.Nodes = nodes(w)
-			w.everyMinute(r, 6)
-			w.wantStalled(v1alpha1.ReasonNoProgress, errDown.Error(), "kubectl -n default ")
+			w.EveryMinute(r, 6)
+			w.WantStalled(v1alpha1.ReasonNoProgress, fakecluster.ErrDown.Error(), "kubectl -n default ")
 		})
 	}
 }
@@ -191,72 +160,72 @@ func TestReconcilesThatKeepFailingAreReported(t *testing.T) {
 		"a conflict": {"apply", conflict},
 	} {
 		t.Run(name, func(t *testing.T) {
-			w, r := readyNetwork(t, onePod)
-			w.edit(func(n *v1alpha1.PoSNetwork) { n.Spec.LogLevel = "debug" })
-			w.before = func(call string) error {
+			w, r := fakecluster.ReadyNetwork(t, fakecluster.OnePod)
+			w.Edit(func(n *v1alpha1.PoSNetwork) { n.Spec.LogLevel = "debug" })
+			w.Before = func(call string) error {
 				if call == c.call {
 					return c.err()
 				}
 				return nil
 			}
-			_ = w.reconcile(r)
-			w.wantNoProblem()
+			_ = w.Reconcile(r)
+			w.WantNoProblem()
 
-			w.clock = w.clock.Add(time.Minute)
-			_ = w.reconcile(r)
-			w.wantStalled(v1alpha1.ReasonReconcileFailing, "no luck", "kubectl ")
-			w.wantCondition(v1alpha1.ConditionReady, metav1.ConditionTrue, v1alpha1.ReasonReady, "")
+			w.Clock = w.Clock.Add(time.Minute)
+			_ = w.Reconcile(r)
+			w.WantStalled(v1alpha1.ReasonReconcileFailing, "no luck", "kubectl ")
+			w.WantCondition(v1alpha1.ConditionReady, metav1.ConditionTrue, v1alpha1.ReasonReady, "")
 
-			writes := w.writes
-			_ = w.reconcile(r)
-			if w.writes != writes {
+			writes := w.Writes
+			_ = w.Reconcile(r)
+			if w.Writes != writes {
 				t.Error("each new text of the error is written, and each write starts a reconcile")
 			}
 
-			w.before = nil
-			w.must(w.reconcile(r))
-			w.wantNoProblem()
+			w.Before = nil
+			w.Must(w.Reconcile(r))
+			w.WantNoProblem()
 		})
 	}
 }
 
 func TestAFailingMaintenanceStepHasADeadline(t *testing.T) {
 	t.Parallel()
-	w, r := readyNetwork(t, onePod)
-	w.edit(func(n *v1alpha1.PoSNetwork) { n.Spec.Storage.Retention = v1alpha1.DeleteData })
-	w.before = func(call string) error {
+	w, r := fakecluster.ReadyNetwork(t, fakecluster.OnePod)
+	w.Edit(func(n *v1alpha1.PoSNetwork) { n.Spec.Storage.Retention = v1alpha1.DeleteData })
+	w.Before = func(call string) error {
 		if strings.HasPrefix(call, "patch *v1.Secret") {
 			return errors.New("the webhook is down")
 		}
 		return nil
 	}
 	for range 6 {
-		_ = w.reconcile(r)
-		w.clock = w.clock.Add(time.Minute)
+		_ = w.Reconcile(r)
+		w.Clock = w.Clock.Add(time.Minute)
 	}
-	w.wantStalled(v1alpha1.ReasonNoProgress, "the webhook is down")
+	w.WantStalled(v1alpha1.ReasonNoProgress, "the webhook is down")
 }
 
 func TestAFileSystemThatDoesNotGrowIsReported(t *testing.T) {
 	t.Parallel()
-	w, r := readyNetwork(t, onePod)
-	c := w.volume(0)
+	w, r := fakecluster.ReadyNetwork(t, fakecluster.OnePod)
+	c := w.Volume(0)
 	c.Status.Conditions = []corev1.PersistentVolumeClaimCondition{{
 		Type: corev1.PersistentVolumeClaimFileSystemResizePending, Status: corev1.ConditionTrue,
-		LastTransitionTime: metav1.NewTime(w.clock),
+		LastTransitionTime: metav1.NewTime(w.Clock),
 	}}
-	w.must(w.api.Status().Update(t.Context(), c))
-	w.everyMinute(r, 5)
-	w.wantStalled(v1alpha1.ReasonVolumeCannotGrow, "kubectl rollout restart statefulset/demo")
+	w.Must(w.API.Status().Update(t.Context(), c))
+	w.EveryMinute(r, 5)
+	w.WantStalled(v1alpha1.ReasonVolumeCannotGrow, "kubectl rollout restart statefulset/demo")
 }
 
 func TestAnInvalidKeyOfTheFaucetIsReported(t *testing.T) {
 	t.Parallel()
-	w, r := readyNetwork(t, `{validators: {replicas: 1}, faucet: {enabled: true}}`)
+	w, r := fakecluster.ReadyNetwork(t, `{validators: {replicas: 1}, faucet: {enabled: true}}`)
 	faucet := &corev1.Secret{}
-	w.get(desired.FaucetName(testName), faucet)
+	w.Get(desired.FaucetName(fakecluster.Name), faucet)
 	faucet.Data = nil
-	w.must(w.api.Update(t.Context(), faucet))
-	w.must(w.reconcile(r))
-	w.wantStalled(v1alpha1.ReasonFaucetMissing, desired.AccountKey)
+	w.Must(w.API.Update(t.Context(), faucet))
+	w.Must(w.Reconcile(r))
+	w.WantStalled(v1alpha1.ReasonFaucetMissing, desired.AccountKey)
 }

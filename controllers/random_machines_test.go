@@ -1,4 +1,4 @@
-package controllers
+package controllers_test
 
 import (
 	"context"
@@ -12,6 +12,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/posnet/posnet/controllers/desired"
+	"github.com/posnet/posnet/controllers/internal/fakecluster"
 )
 
 // machine is the one that has the volume of an ordinal, and therefore runs its pod.
@@ -29,9 +30,9 @@ const unreachableTolerance = 5 * time.Minute
 
 // podOf is the pod of an ordinal, which must not be changed; nil if there is none.
 func (s *simulation) podOf(ordinal int32) *corev1.Pod {
-	pods, err := s.running()
-	s.must(err)
-	name := desired.PodName(testName, ordinal)
+	pods, err := s.Running()
+	s.Must(err)
+	name := desired.PodName(fakecluster.Name, ordinal)
 	if i := slices.IndexFunc(pods, func(p corev1.Pod) bool { return p.Name == name }); i >= 0 {
 		return &pods[i]
 	}
@@ -41,7 +42,7 @@ func (s *simulation) podOf(ordinal int32) *corev1.Pod {
 // claimOf is the volume claim of an ordinal; nil if there is none.
 func (s *simulation) claimOf(ordinal int32) *corev1.PersistentVolumeClaim {
 	claim := &corev1.PersistentVolumeClaim{}
-	if !s.get(desired.ClaimName(testName, ordinal), claim) {
+	if !s.Get(desired.ClaimName(fakecluster.Name, ordinal), claim) {
 		return nil
 	}
 	return claim
@@ -61,7 +62,7 @@ func (s *simulation) keepsItsVolume(ordinal int32) bool {
 // askedReplicas is the size of the StatefulSet; 0 if there is none.
 func (s *simulation) askedReplicas() int32 {
 	set := &appsv1.StatefulSet{}
-	if !s.get(testName, set) {
+	if !s.Get(fakecluster.Name, set) {
 		return 0
 	}
 	return *set.Spec.Replicas
@@ -69,13 +70,13 @@ func (s *simulation) askedReplicas() int32 {
 
 func (s *simulation) deleteClaim(ordinal int32) {
 	if claim := s.claimOf(ordinal); claim != nil {
-		s.must(s.api.Delete(s.t.Context(), claim))
+		s.Must(s.API.Delete(s.T.Context(), claim))
 	}
 }
 
 func (s *simulation) forceDeletePod(ordinal int32) {
 	if pod := s.podOf(ordinal); pod != nil {
-		s.must(s.api.Delete(s.t.Context(), pod.DeepCopy(), client.GracePeriodSeconds(0)))
+		s.Must(s.API.Delete(s.T.Context(), pod.DeepCopy(), client.GracePeriodSeconds(0)))
 	}
 }
 
@@ -84,7 +85,7 @@ func (s *simulation) forceDeletePod(ordinal int32) {
 func (s *simulation) deleteGracefully(ctx context.Context, c client.WithWatch, o client.Object, opts ...client.DeleteOption) error {
 	switch o.(type) {
 	case *corev1.Pod:
-		ordinal, _ := desired.Ordinal(testName, o.GetName())
+		ordinal, _ := desired.Ordinal(fakecluster.Name, o.GetName())
 		pod := s.podOf(ordinal)
 		if pod == nil {
 			break
@@ -103,7 +104,7 @@ func (s *simulation) deleteGracefully(ctx context.Context, c client.WithWatch, o
 		return nil
 
 	case *corev1.PersistentVolumeClaim:
-		ordinal, _ := desired.ClaimOrdinal(testName, o.GetName())
+		ordinal, _ := desired.ClaimOrdinal(fakecluster.Name, o.GetName())
 		claim := s.claimOf(ordinal)
 		if claim == nil {
 			break
@@ -122,27 +123,27 @@ func (s *simulation) beginDeletion(o client.Object, graceSeconds int64) {
 	if o.GetDeletionTimestamp() != nil {
 		return
 	}
-	_, resource, err := s.objects.resource(o)
-	s.must(err)
-	stored, err := s.objects.Get(resource, testNamespace, o.GetName())
-	s.must(err)
+	_, resource, err := s.Objects.Resource(o)
+	s.Must(err)
+	stored, err := s.Objects.Get(resource, fakecluster.Namespace, o.GetName())
+	s.Must(err)
 	next := stored.(client.Object)
-	next.SetDeletionTimestamp(new(metav1.NewTime(s.clock.Add(time.Duration(graceSeconds) * time.Second))))
+	next.SetDeletionTimestamp(new(metav1.NewTime(s.Clock.Add(time.Duration(graceSeconds) * time.Second))))
 	next.SetDeletionGracePeriodSeconds(&graceSeconds)
-	s.must(s.objects.Update(resource, next, testNamespace))
-	s.stale = true
+	s.Must(s.Objects.Update(resource, next, fakecluster.Namespace))
+	s.Stale = true
 }
 
 func (s *simulation) remove(o client.Object) {
-	_, resource, err := s.objects.resource(o)
-	s.must(err)
-	s.must(s.objects.Delete(resource, o.GetNamespace(), o.GetName()))
-	s.stale = true
+	_, resource, err := s.Objects.Resource(o)
+	s.Must(err)
+	s.Must(s.Objects.Delete(resource, o.GetNamespace(), o.GetName()))
+	s.Stale = true
 }
 
 func (s *simulation) destroyKeys(ordinal int32) {
-	if d := s.disks[desired.ClaimName(testName, ordinal)]; d != nil {
-		s.destroyed[d.account.Public()] = true
+	if d := s.Disks[desired.ClaimName(fakecluster.Name, ordinal)]; d != nil {
+		s.destroyed[d.AccountKey.Public()] = true
 	}
 }
 
@@ -153,11 +154,11 @@ func (s *simulation) stopMachine(ordinal int32) {
 	if m.off() || pod == nil || pod.Spec.NodeName == "" {
 		return
 	}
-	m.offSince = s.clock
-	s.down[pod.Status.PodIP] = true
-	s.setMachineReady(ordinal, corev1.ConditionUnknown)
+	m.offSince = s.Clock
+	s.Down[pod.Status.PodIP] = true
+	s.SetMachineReady(ordinal, corev1.ConditionUnknown)
 	if s.claimOf(ordinal).Spec.VolumeName == "" {
-		s.addLocalVolume(ordinal, corev1.PersistentVolumeReclaimDelete) // only now, to keep other sequences fast
+		s.AddLocalVolume(ordinal, corev1.PersistentVolumeReclaimDelete) // only now, to keep other sequences fast
 	}
 	if s.claimIsBeingDeleted(ordinal) {
 		s.destroyKeys(ordinal) // Kubernetes will delete its pod
@@ -189,10 +190,10 @@ func (s *simulation) startMachines() {
 			continue
 		}
 		m.offSince = time.Time{}
-		s.setMachineReady(ordinal, corev1.ConditionTrue)
-		delete(s.unplaced, ordinal)
+		s.SetMachineReady(ordinal, corev1.ConditionTrue)
+		delete(s.Unplaced, ordinal)
 		if pod := s.podOf(ordinal); pod != nil {
-			delete(s.down, pod.Status.PodIP)
+			delete(s.Down, pod.Status.PodIP)
 		}
 	}
 }
@@ -212,7 +213,7 @@ func (s *simulation) runMachines() {
 			s.removeClaim(ordinal)
 		}
 		if s.machines[ordinal].off() {
-			s.unplaced[ordinal] = true
+			s.Unplaced[ordinal] = true
 		}
 	}
 }
@@ -223,7 +224,7 @@ func (s *simulation) removeClaim(ordinal int32) {
 	s.remove(claim)
 	if name := claim.Spec.VolumeName; name != "" {
 		s.remove(&corev1.PersistentVolume{ObjectMeta: metav1.ObjectMeta{Name: name}})
-		s.setMachineReady(ordinal, corev1.ConditionTrue)
+		s.SetMachineReady(ordinal, corev1.ConditionTrue)
 	}
 	s.machines[ordinal] = machine{}
 }
@@ -232,17 +233,17 @@ func (s *simulation) runPod(ordinal int32, pod *corev1.Pod) {
 	m := &s.machines[ordinal]
 	switch {
 	case m.off():
-		if s.clock.Sub(m.offSince) >= unreachableTolerance {
-			s.killPod(ordinal)
+		if s.Clock.Sub(m.offSince) >= unreachableTolerance {
+			s.KillPod(ordinal)
 		}
 	case pod.DeletionTimestamp != nil:
-		overdue := !s.clock.Before(pod.DeletionTimestamp.Time)
+		overdue := !s.Clock.Before(pod.DeletionTimestamp.Time)
 		if overdue || s.random.IntN(3) > 0 {
 			s.remove(pod)
 		}
 	case m.starting > 0:
 		m.starting--
-		s.down[pod.Status.PodIP] = m.starting > 0
+		s.Down[pod.Status.PodIP] = m.starting > 0
 	}
 }
 
@@ -255,10 +256,10 @@ func (s *simulation) delayNewPods() {
 		}
 		m.pod = pod.UID
 		m.starting = 0
-		if s.ledger != nil && s.random.IntN(4) == 0 {
+		if s.Ledger != nil && s.random.IntN(4) == 0 {
 			m.starting = 1 + s.random.IntN(2)
-			s.down[pod.Status.PodIP] = true
-			s.kubelet()
+			s.Down[pod.Status.PodIP] = true
+			s.Kubelet()
 		}
 	}
 }

@@ -1,10 +1,11 @@
-package controllers
+package controllers_test
 
 import (
 	"slices"
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/desired"
+	"github.com/posnet/posnet/controllers/internal/fakecluster"
 	"github.com/posnet/posnet/hack/testing/scenario"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/ledger"
@@ -17,42 +18,42 @@ import (
 // only while a quorum's volumes survive them, so the cause is the operator or its status.
 func (s *simulation) checkChainSurvives() {
 	if !s.survivesWithout(chain.Address{}) {
-		s.t.Fatal("the chain is lost: the remaining keys have no quorum in a current or scheduled validator set")
+		s.T.Fatal("the chain is lost: the remaining keys have no quorum in a current or scheduled validator set")
 	}
 }
 
 // checkStatus fails if the status that a reconcile has just left is ahead of the chain, or gives it up.
 func (s *simulation) checkStatus(n *v1alpha1.PoSNetwork) {
 	if n.Status.Reason == v1alpha1.ReasonChainLost {
-		s.t.Fatal("the status says ChainLost, and the keys of a quorum exist")
+		s.T.Fatal("the status says ChainLost, and the keys of a quorum exist")
 	}
 	if !scenario.Stable(n) {
 		return
 	}
 
 	declared, err := scenario.DeclaredStakes(&n.Spec)
-	s.must(err)
-	voting := s.nodes()
+	s.Must(err)
+	voting := s.Nodes()
 	for _, set := range s.validatorSets() {
 		var total uint64
-		for _, other := range s.others {
-			total += stakeIn(set, other.account.Public())
+		for _, other := range s.Others {
+			total += stakeIn(set, other.AccountKey.Public())
 		}
 		for ordinal, wanted := range declared {
-			d := s.disks[desired.ClaimName(testName, int32(ordinal))]
-			has := stakeIn(set, d.account.Public())
+			d := s.Disks[desired.ClaimName(fakecluster.Name, int32(ordinal))]
+			has := stakeIn(set, d.AccountKey.Public())
 			if has != wanted {
-				s.t.Fatalf("Stable while validator %d has %s POS in a current or scheduled set, and %s are declared",
+				s.T.Fatalf("Stable while validator %d has %s POS in a current or scheduled set, and %s are declared",
 					ordinal, chain.FormatPOS(has), chain.FormatPOS(wanted))
 			}
 			if wanted > 0 && !slices.Contains(voting, d) {
-				s.t.Fatalf("Stable while validator %d does not vote", ordinal)
+				s.T.Fatalf("Stable while validator %d does not vote", ordinal)
 			}
 			total += has
 		}
 
 		if total != set.Total() {
-			s.t.Fatalf("Stable while former validators have %s POS in a current or scheduled set", chain.FormatPOS(set.Total()-total))
+			s.T.Fatalf("Stable while former validators have %s POS in a current or scheduled set", chain.FormatPOS(set.Total()-total))
 		}
 	}
 }
@@ -60,7 +61,7 @@ func (s *simulation) checkStatus(n *v1alpha1.PoSNetwork) {
 // checkPodDeletion fails if the operator deletes a pod that is the last user of a volume whose claim is being deleted.
 func (s *simulation) checkPodDeletion(ordinal int32) {
 	if s.reconciling && s.holdsDeletedClaim(ordinal) {
-		s.t.Fatalf("the operator deletes pod %d, whose volume claim is being deleted", ordinal)
+		s.T.Fatalf("the operator deletes pod %d, whose volume claim is being deleted", ordinal)
 	}
 }
 
@@ -68,7 +69,7 @@ func (s *simulation) checkPodDeletion(ordinal int32) {
 func (s *simulation) checkScaling(replicasBefore int32) {
 	for ordinal := s.askedReplicas(); ordinal < replicasBefore; ordinal++ {
 		if s.holdsDeletedClaim(ordinal) {
-			s.t.Fatalf("the operator scales away pod %d, whose volume claim is being deleted", ordinal)
+			s.T.Fatalf("the operator scales away pod %d, whose volume claim is being deleted", ordinal)
 		}
 	}
 }
@@ -80,11 +81,11 @@ func (s *simulation) holdsDeletedClaim(ordinal int32) bool {
 // canSpare reports whether the chain survives the loss of an ordinal's volume. Transactions that were sent already
 // become final first, since no operator could take them back.
 func (s *simulation) canSpare(ordinal int32) bool {
-	if len(s.ledger.pool) > 0 {
-		s.forge(1)
+	if len(s.Ledger.Pool) > 0 {
+		s.Forge(1)
 	}
-	d := s.disks[desired.ClaimName(testName, ordinal)]
-	can := d == nil || len(s.ledger.pool) == 0 && s.survivesWithout(d.account.Public())
+	d := s.Disks[desired.ClaimName(fakecluster.Name, ordinal)]
+	can := d == nil || len(s.Ledger.Pool) == 0 && s.survivesWithout(d.AccountKey.Public())
 	if !can {
 		s.note("skipped: the quorum may need the volume of pod %d", ordinal)
 	}
@@ -109,21 +110,21 @@ func (s *simulation) survivesWithout(lost chain.Address) bool {
 
 // validatorSets are the set of the next block and those that are scheduled after it; none before the chain begins.
 func (s *simulation) validatorSets() []*stake.Set {
-	if s.ledger == nil {
+	if s.Ledger == nil {
 		return nil
 	}
-	sets := []*stake.Set{s.ledger.last.Next}
-	if !s.ledger.last.Pending {
+	sets := []*stake.Set{s.Ledger.Last.Next}
+	if !s.Ledger.Last.Pending {
 		return sets
 	}
 
 	var entries []ledger.SetEntry
-	_, err := ledger.Load(s.ledger, ledger.SetsKey(), &entries)
-	s.must(err)
+	_, err := ledger.Load(s.Ledger, ledger.SetsKey(), &entries)
+	s.Must(err)
 	for _, entry := range entries {
 		if entry.From > s.chainHeight()+1 {
-			set, err := s.ledger.sets.Decode(entry.Set)
-			s.must(err)
+			set, err := s.Ledger.Sets.Decode(entry.Set)
+			s.Must(err)
 			sets = append(sets, set)
 		}
 	}
@@ -133,16 +134,16 @@ func (s *simulation) validatorSets() []*stake.Set {
 // hasQuorum reports whether the nodes that run can make the next block.
 func (s *simulation) hasQuorum() bool {
 	var votes uint64
-	for _, d := range s.nodes() {
-		votes += stakeIn(s.ledger.last.Next, d.account.Public())
+	for _, d := range s.Nodes() {
+		votes += stakeIn(s.Ledger.Last.Next, d.AccountKey.Public())
 	}
-	return s.ledger.last.Next.Quorum(votes)
+	return s.Ledger.Last.Next.Quorum(votes)
 }
 
 // declaresStake reports whether the spec gives any pod stake.
 func (s *simulation) declaresStake() bool {
-	declared, err := scenario.DeclaredStakes(&s.network().Spec)
-	s.must(err)
+	declared, err := scenario.DeclaredStakes(&s.Network().Spec)
+	s.Must(err)
 	return slices.Max(declared) > 0
 }
 

@@ -1,4 +1,4 @@
-package controllers
+package controllers_test
 
 import (
 	"context"
@@ -15,7 +15,9 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
 	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/controllers"
 	"github.com/posnet/posnet/controllers/chainclient"
+	"github.com/posnet/posnet/controllers/internal/fakecluster"
 	"github.com/posnet/posnet/hack/testing/scenario"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
@@ -24,11 +26,11 @@ import (
 // simulation is a fake cluster in which everything takes time: pods start and end slowly, and a round has fewer blocks
 // than the set delay. The seed of its scenario determines all of that.
 type simulation struct {
-	*fakeCluster
+	*fakecluster.Cluster
 	plan   scenario.Scenario
 	random *rand.Rand
 
-	process          *Reconciler
+	process          *controllers.Reconciler
 	reconciling      bool // the calls to the API are the operator's
 	reconciles       int
 	writesUntilCrash int // 0: the operator does not crash
@@ -50,43 +52,43 @@ var errCrashed = errors.New("the operator was killed")
 func newSimulation(t *testing.T, plan scenario.Scenario) *simulation {
 	spec := `{}`
 	if plan.Joins {
-		spec = joinSpec
+		spec = fakecluster.JoinSpec
 	}
 
 	var key [32]byte
 	binary.BigEndian.PutUint64(key[:], plan.Seed)
 	entropy := rand.NewChaCha8(key)
 
-	s := &simulation{fakeCluster: newFakeCluster(t, spec), plan: plan, random: rand.New(entropy), destroyed: map[chain.Address]bool{}}
-	s.entropy = entropy
-	s.noImage["posnet:"+scenario.MissingTag] = true
-	s.api = interceptor.NewClient(s.api, interceptor.Funcs{Delete: s.deleteGracefully})
-	s.before = s.refuseAfterCrash
-	s.after = s.countDownToCrash
+	s := &simulation{Cluster: fakecluster.New(t, spec), plan: plan, random: rand.New(entropy), destroyed: map[chain.Address]bool{}}
+	s.Entropy = entropy
+	s.NoImage["posnet:"+scenario.MissingTag] = true
+	s.API = interceptor.NewClient(s.API, interceptor.Funcs{Delete: s.deleteGracefully})
+	s.Before = s.refuseAfterCrash
+	s.After = s.countDownToCrash
 	s.restartOperator()
-	s.edit(func(n *v1alpha1.PoSNetwork) { plan.Declare(&n.Spec) })
+	s.Edit(func(n *v1alpha1.PoSNetwork) { plan.Declare(&n.Spec) })
 	return s
 }
 
 // joinOthers invites the network to a chain of three other owners, one of which funds its treasury.
 func (s *simulation) joinOthers() {
-	const funds = 500_000 * onePOS
-	g := s.chainOfOthers()
+	const funds = 500_000 * fakecluster.OnePOS
+	g := s.ChainOfOthers()
 	g.Params.SetDelay = uint64(s.plan.SetDelay)
 	for i := range g.Accounts {
 		g.Accounts[i].Balance += funds
 	}
-	for _, other := range s.others {
-		other.hash = g.Hash()
+	for _, other := range s.Others {
+		other.Hash = g.Hash()
 	}
 
-	s.invite(g, blockAt(100), seed)
-	s.mustReach("a follower of the chain", func(*v1alpha1.PoSNetwork) bool { return s.ledger != nil })
-	s.sendFrom(s.others[0].disk, chain.Tx{Kind: chain.TxTransfer, To: s.treasuryAddress(), Amount: funds})
+	s.Invite(g, fakecluster.BlockAt(100), fakecluster.Seed)
+	s.mustReach("a follower of the chain", func(*v1alpha1.PoSNetwork) bool { return s.Ledger != nil })
+	s.SendFrom(s.Others[0].Disk, chain.Tx{Kind: chain.TxTransfer, To: s.TreasuryAddress(), Amount: funds})
 }
 
 func (s *simulation) restartOperator() {
-	s.process = s.operator()
+	s.process = s.Operator()
 	s.process.Nodes = s
 	s.process.Events = &events.FakeRecorder{} // which drops them
 	s.crashed = false
@@ -113,28 +115,28 @@ func (s *simulation) countDownToCrash(call string) error {
 // whether the reconcile has brought the status up to date.
 func (s *simulation) round() (reported bool) {
 	replicas := s.askedReplicas()
-	writes := s.writes
+	writes := s.Writes
 	s.reconciles++
 	s.reconciling = true
-	result, err := s.process.Reconcile(s.t.Context(), request)
+	result, err := s.process.Reconcile(s.T.Context(), fakecluster.Request)
 	s.reconciling = false
 
-	reported = !s.crashed && result.RequeueAfter != conflictRetryDelay
+	reported = !s.crashed && result.RequeueAfter != controllers.ConflictRetryDelay
 	if s.crashed {
 		s.note("the operator is killed")
 		s.restartOperator()
 	} else {
-		s.must(err)
+		s.Must(err)
 	}
 
 	s.checkScaling(replicas)
 	if reported {
-		n := s.network()
+		n := s.Network()
 		s.noteStatus(n)
 		s.checkStatus(n)
 	}
 
-	s.quiet = s.writes == writes && !s.inMotion()
+	s.quiet = s.Writes == writes && !s.inMotion()
 	s.advance()
 	s.checkChainSurvives()
 	return reported
@@ -142,31 +144,31 @@ func (s *simulation) round() (reported bool) {
 
 // advance lets Kubernetes and the chain work for some seconds.
 func (s *simulation) advance() {
-	s.clock = s.clock.Add(time.Duration(1+s.random.IntN(10)) * time.Second)
-	s.blocksPerRound = 1
+	s.Clock = s.Clock.Add(time.Duration(1+s.random.IntN(10)) * time.Second)
+	s.BlocksPerRound = 1
 	if s.chainChanges() {
-		s.blocksPerRound += s.random.IntN(int(s.plan.SetDelay))
+		s.BlocksPerRound += s.random.IntN(int(s.plan.SetDelay))
 	}
 
 	height := s.chainHeight()
 	s.runMachines()
-	s.kubernetes()
+	s.Kubernetes()
 	s.delayNewPods()
 	if s.chainHeight() != height {
-		s.blockTime = s.clock
+		s.blockTime = s.Clock
 	}
 }
 
 func (s *simulation) chainHeight() uint64 {
-	if s.ledger == nil {
+	if s.Ledger == nil {
 		return 0
 	}
-	return s.ledger.last.System.Height
+	return s.Ledger.Last.System.Height
 }
 
 // chainChanges reports whether a transaction or a scheduled validator set waits for blocks.
 func (s *simulation) chainChanges() bool {
-	return s.ledger != nil && (len(s.ledger.pool) > 0 || s.ledger.last.Pending)
+	return s.Ledger != nil && (len(s.Ledger.Pool) > 0 || s.Ledger.Last.Pending)
 }
 
 // idle reports whether only time can change anything: nothing has happened in the last round, and nothing is under way.
@@ -181,18 +183,18 @@ func (s *simulation) inMotion() bool {
 
 // Node is the answer of the fake cluster, with the height and the validator set of the chain.
 func (s *simulation) Node(ctx context.Context, host string) (chainclient.Node, error) {
-	node, err := s.fakeCluster.Node(ctx, host)
+	node, err := s.Cluster.Node(ctx, host)
 	if err != nil || node.State != api.StateRunning {
 		return node, err
 	}
 	node.Height = s.chainHeight()
-	_, node.Validator = s.ledger.last.Next.Index(node.Address)
+	_, node.Validator = s.Ledger.Last.Next.Index(node.Address)
 	return node, nil
 }
 
 // Status is the answer of the fake cluster. Without a quorum, the next empty block is overdue.
 func (s *simulation) Status(ctx context.Context, host, token string) (chainclient.Status, error) {
-	status, err := s.fakeCluster.Status(ctx, host, token)
+	status, err := s.Cluster.Status(ctx, host, token)
 	status.Height = s.chainHeight()
 	status.BlockHash, _ = s.BlockHash(ctx, host, token, status.Height)
 	status.Idle = 3*status.OnlineStake > 2*status.TotalStake
@@ -204,7 +206,7 @@ func (s *simulation) Status(ctx context.Context, host, token string) (chainclien
 
 // note adds a line to the history, which a failure prints.
 func (s *simulation) note(format string, args ...any) {
-	at := fmt.Sprintf("%s, height %d: ", s.clock.UTC().Format(time.TimeOnly), s.chainHeight())
+	at := fmt.Sprintf("%s, height %d: ", s.Clock.UTC().Format(time.TimeOnly), s.chainHeight())
 	s.history = append(s.history, at+fmt.Sprintf(format, args...))
 }
 
@@ -215,8 +217,8 @@ func (s *simulation) noteStatus(n *v1alpha1.PoSNetwork) {
 		explains = v1alpha1.ConditionStalled
 	}
 	status := n.Status.Reason + ": " + apimeta.FindStatusCondition(n.Status.Conditions, explains).Message
-	if s.ledger != nil {
-		status = fmt.Sprintf("[%s of %s] %s", s.stakes(), chain.FormatPOS(s.ledger.last.Next.Total()), status)
+	if s.Ledger != nil {
+		status = fmt.Sprintf("[%s of %s] %s", s.Stakes(), chain.FormatPOS(s.Ledger.Last.Next.Total()), status)
 	}
 
 	if status != s.lastStatus {

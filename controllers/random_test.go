@@ -1,4 +1,4 @@
-package controllers
+package controllers_test
 
 import (
 	"fmt"
@@ -11,6 +11,7 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/desired"
+	"github.com/posnet/posnet/controllers/internal/fakecluster"
 	"github.com/posnet/posnet/controllers/policy"
 	"github.com/posnet/posnet/hack/testing/scenario"
 )
@@ -90,7 +91,7 @@ func runScenario(t *testing.T, plan scenario.Scenario) *simulation {
 func (s *simulation) take(step scenario.Step) {
 	if step.Action == scenario.ResetPod {
 		s.mustReach("Stable or Stalled", settled)
-		if !scenario.AllowsReset(s.network()) {
+		if !scenario.AllowsReset(s.Network()) {
 			s.note("the status allows no reset")
 			return
 		}
@@ -100,7 +101,7 @@ func (s *simulation) take(step scenario.Step) {
 	switch step.Action {
 	case scenario.ResetPod: // only the status protects the chain here
 		s.deleteClaim(step.Pod)
-		s.killPod(step.Pod)
+		s.KillPod(step.Pod)
 	case scenario.DeletePod:
 		s.deletePodWithCare(step.Pod)
 	case scenario.DeleteClaim:
@@ -118,16 +119,16 @@ func (s *simulation) take(step scenario.Step) {
 	case scenario.StartMachines:
 		s.startMachines()
 	case scenario.StopNetwork:
-		s.edit(func(n *v1alpha1.PoSNetwork) { n.Spec.Stopped = true })
-		defer s.edit(func(n *v1alpha1.PoSNetwork) { n.Spec.Stopped = false })
+		s.Edit(func(n *v1alpha1.PoSNetwork) { n.Spec.Stopped = true })
+		defer s.Edit(func(n *v1alpha1.PoSNetwork) { n.Spec.Stopped = false })
 	case scenario.Wait:
-		s.clock = s.clock.Add(10 * time.Minute)
+		s.Clock = s.Clock.Add(10 * time.Minute)
 	case scenario.RestartOperator:
 		s.restartOperator()
 	case scenario.CrashOperator:
 		s.writesUntilCrash = int(step.Value)
 	default:
-		s.edit(func(n *v1alpha1.PoSNetwork) { step.Edit(&n.Spec) })
+		s.Edit(func(n *v1alpha1.PoSNetwork) { step.Edit(&n.Spec) })
 	}
 
 	for range step.Rounds {
@@ -140,7 +141,7 @@ func settled(n *v1alpha1.PoSNetwork) bool { return scenario.Stable(n) || scenari
 // settle checks that the network becomes Stable or Stalled by itself, and Stable once a person has removed the causes.
 func (s *simulation) settle() {
 	s.mustReach("Stable or Stalled", settled)
-	if scenario.Stable(s.network()) {
+	if scenario.Stable(s.Network()) {
 		return
 	}
 
@@ -151,23 +152,23 @@ func (s *simulation) settle() {
 	}
 	s.mustReach("Stable", func(n *v1alpha1.PoSNetwork) bool {
 		if n.Status.Reason == v1alpha1.ReasonRolloutBlocked {
-			s.retryTemplate()
+			retryTemplate(s.Cluster)
 		}
 		return scenario.Stable(n)
 	})
 }
 
 // retryTemplate follows the manual for a template whose failed pod no longer exists.
-func (w *fakeCluster) retryTemplate() {
-	set := w.set()
+func retryTemplate(w *fakecluster.Cluster) {
+	set := w.Set()
 	delete(set.Annotations, desired.TemplatesAnnotation)
-	w.must(w.api.Update(w.t.Context(), set))
+	w.Must(w.API.Update(w.T.Context(), set))
 }
 
 // repair follows the manual. It returns false if the keys of a quorum would have to be copied first.
 func (s *simulation) repair() (curable bool) {
 	s.startMachines()
-	s.edit(func(n *v1alpha1.PoSNetwork) {
+	s.Edit(func(n *v1alpha1.PoSNetwork) {
 		n.Spec.Image.Tag = ""
 		if !s.declaresStake() {
 			n.Spec.Validators.Overrides = nil
@@ -188,7 +189,7 @@ func (s *simulation) repair() (curable bool) {
 			if !s.canSpare(ordinal) {
 				return false
 			}
-			s.killPod(ordinal)
+			s.KillPod(ordinal)
 		}
 	}
 	return true
@@ -197,7 +198,7 @@ func (s *simulation) repair() (curable bool) {
 // deletePodWithCare deletes a pod, unless that would delete a volume that the quorum needs.
 func (s *simulation) deletePodWithCare(ordinal int32) {
 	if !s.claimIsBeingDeleted(ordinal) || s.canSpare(ordinal) {
-		s.killPod(ordinal)
+		s.KillPod(ordinal)
 	}
 }
 
@@ -206,14 +207,14 @@ func (s *simulation) mustReach(what string, accepts func(*v1alpha1.PoSNetwork) b
 	pause := 2 * time.Minute
 	for range patientRounds {
 		reported := s.round()
-		if reported && accepts(s.network()) {
+		if reported && accepts(s.Network()) {
 			return
 		}
 
 		if s.idle() {
-			s.clock = s.clock.Add(pause)
+			s.Clock = s.Clock.Add(pause)
 			pause = min(2*pause, 30*time.Minute)
 		}
 	}
-	s.t.Fatalf("the network does not become %s", what)
+	s.T.Fatalf("the network does not become %s", what)
 }

@@ -1,4 +1,4 @@
-package controllers
+package controllers_test
 
 import (
 	"os"
@@ -10,6 +10,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/controllers"
 	"github.com/posnet/posnet/controllers/desired"
 	"github.com/posnet/posnet/hack/testing/require"
 )
@@ -42,9 +43,9 @@ func TestTheVersionsInAStatusOfRelease080AreRead(t *testing.T) {
 
 	var got v1alpha1.PoSNetworkStatus
 	require.NoError(t, yaml.UnmarshalStrict(text, &got))
-	if got.OperatorVersion != "v0.8.0" || got.NodeVersions == "" || got.NodeVersions != nodeVersions(got.Validators) {
+	if got.OperatorVersion != "v0.8.0" || got.NodeVersions == "" || got.NodeVersions != controllers.NodeVersions(got.Validators) {
 		t.Errorf("got the operator %q and the nodes %q, want v0.8.0 and %q",
-			got.OperatorVersion, got.NodeVersions, nodeVersions(got.Validators))
+			got.OperatorVersion, got.NodeVersions, controllers.NodeVersions(got.Validators))
 	}
 }
 

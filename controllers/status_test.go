@@ -1,4 +1,4 @@
-package controllers
+package controllers_test
 
 import (
 	"context"
@@ -12,17 +12,20 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/chainclient"
+	"github.com/posnet/posnet/controllers/desired"
+	"github.com/posnet/posnet/controllers/internal/fakecluster"
+	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
 )
 
 // otherView is a cluster whose nodes report the validators differently.
 type otherView struct {
-	*fakeCluster
+	*fakecluster.Cluster
 	change func(host string, all []chainclient.Validator) error
 }
 
 func (v otherView) Validators(ctx context.Context, host, token string) (chainclient.Validators, error) {
-	all, err := v.fakeCluster.Validators(ctx, host, token)
+	all, err := v.Cluster.Validators(ctx, host, token)
 	if err != nil {
 		return all, err
 	}
@@ -30,70 +33,70 @@ func (v otherView) Validators(ctx context.Context, host, token string) (chaincli
 }
 
 // startingNodes is a cluster whose nodes know their addresses, and have not opened the chain yet.
-type startingNodes struct{ *fakeCluster }
+type startingNodes struct{ *fakecluster.Cluster }
 
 func (s startingNodes) Node(ctx context.Context, host string) (chainclient.Node, error) {
-	n, err := s.fakeCluster.Node(ctx, host)
+	n, err := s.Cluster.Node(ctx, host)
 	n.State, n.Height, n.Protocol = api.StateStarting, 0, nil
 	return n, err
 }
 
 func (startingNodes) Status(context.Context, string, string) (chainclient.Status, error) {
-	return chainclient.Status{}, errDown
+	return chainclient.Status{}, fakecluster.ErrDown
 }
 
 func TestANodeThatHasNotHeardTheOthersYetDoesNotEndReady(t *testing.T) {
 	t.Parallel()
-	w := newFakeCluster(t, `{}`)
-	r := w.operator()
-	w.untilReady(r)
+	w := fakecluster.New(t, `{}`)
+	r := w.Operator()
+	w.UntilReady(r)
 
 	r.Nodes = otherView{w, func(host string, all []chainclient.Validator) error {
-		_, ordinal, err := w.host(host)
+		_, ordinal, err := w.Host(host)
 		for i := range all {
 			all[i].Online = ordinal != 0
 		}
 		return err
 	}}
-	w.must(w.reconcile(r))
-	w.wantCondition(v1alpha1.ConditionReady, metav1.ConditionTrue, v1alpha1.ReasonReady, "")
+	w.Must(w.Reconcile(r))
+	w.WantCondition(v1alpha1.ConditionReady, metav1.ConditionTrue, v1alpha1.ReasonReady, "")
 }
 
 func TestASuccessorIsNotReportedAsLostWhileItsStakeIsUnknown(t *testing.T) {
 	t.Parallel()
-	w := newFakeCluster(t, `{}`)
-	r := w.operator()
-	w.untilReady(r)
-	w.loseVolume(2)
-	w.rounds(r, 3)
-	w.untilReady(r)
-	w.rounds(r, 5)
-	w.wantHealthy()
+	w := fakecluster.New(t, `{}`)
+	r := w.Operator()
+	w.UntilReady(r)
+	w.LoseVolume(2)
+	w.Rounds(r, 3)
+	w.UntilReady(r)
+	w.Rounds(r, 5)
+	w.WantHealthy()
 
-	w.loseStatus()
-	r = w.operator()
+	w.LoseStatus()
+	r = w.Operator()
 	r.Nodes = startingNodes{w}
-	w.must(w.reconcile(r))
-	if warnings := eventsWith(r, "Warning "); len(warnings) > 0 {
+	w.Must(w.Reconcile(r))
+	if warnings := fakecluster.EventsWith(r, "Warning "); len(warnings) > 0 {
 		t.Errorf("the warnings are %q", warnings)
 	}
 }
 
 func TestStakeThatIsWithdrawnBetweenTwoRequestsIsNotThatOfOtherAccounts(t *testing.T) {
 	t.Parallel()
-	w := newFakeCluster(t, `{}`)
-	r := w.operator()
-	w.untilReady(r)
-	w.loseVolume(2)
+	w := fakecluster.New(t, `{}`)
+	r := w.Operator()
+	w.UntilReady(r)
+	w.LoseVolume(2)
 
 	r.Nodes = otherView{w, func(string, []chainclient.Validator) error {
-		w.forge(1)
+		w.Forge(1)
 		return nil
 	}}
-	w.blocksPerRound = 0
+	w.BlocksPerRound = 0
 	for range 8 {
-		w.runFor(r, 1, time.Second)
-		if message := w.condition(v1alpha1.ConditionProgressing).Message; strings.Contains(message, "other accounts") {
+		w.RunFor(r, 1, time.Second)
+		if message := w.Condition(v1alpha1.ConditionProgressing).Message; strings.Contains(message, "other accounts") {
 			t.Fatal(message)
 		}
 	}
@@ -102,21 +105,90 @@ func TestStakeThatIsWithdrawnBetweenTwoRequestsIsNotThatOfOtherAccounts(t *testi
 func TestAResetIsOfferedForALostClaimOnlyWhileTheOthersHaveAQuorum(t *testing.T) {
 	t.Parallel()
 	for spec, offered := range map[string]bool{`{}`: true, `{validators: {replicas: 3}}`: false} {
-		w := newFakeCluster(t, spec)
-		r := w.operator()
-		w.untilReady(r)
-		c := w.claimAt(1)
+		w := fakecluster.New(t, spec)
+		r := w.Operator()
+		w.UntilReady(r)
+		c := w.ClaimAt(1)
 		c.Status.Phase = corev1.ClaimLost
-		w.must(w.api.Status().Update(t.Context(), c))
-		w.must(w.reconcile(r))
+		w.Must(w.API.Status().Update(t.Context(), c))
+		w.Must(w.Reconcile(r))
 
 		const cure = "kubectl -n default annotate pvc data-demo-1 pv.kubernetes.io/bind-completed-"
-		degraded := w.condition(v1alpha1.ConditionDegraded)
+		degraded := w.Condition(v1alpha1.ConditionDegraded)
 		if degraded.Status != metav1.ConditionTrue || strings.Contains(degraded.Message, "reset") != offered {
 			t.Errorf("with %s, Degraded is %+v", spec, degraded)
 		}
-		if !slices.ContainsFunc(eventsWith(r, "Warning "), func(e string) bool { return strings.Contains(e, cure) }) {
+		if !slices.ContainsFunc(fakecluster.EventsWith(r, "Warning "), func(e string) bool { return strings.Contains(e, cure) }) {
 			t.Errorf("no event has %q: %s", cure, degraded.Message)
 		}
 	}
+}
+
+func TestMessagesNameValidatorsByTheirPods(t *testing.T) {
+	t.Parallel()
+	w := fakecluster.New(t, `{}`)
+	r := w.Operator()
+	w.UntilReady(r)
+	address := chain.Address(w.Disks[desired.ClaimName(fakecluster.Name, 1)].AccountKey.Public()).String()
+	w.Joins[2], w.Says[2] = api.ReasonListening, "not heard since the start: "+address
+	w.Must(w.Reconcile(r))
+	if got := w.Network().Status.Validators[2].Message; got != "not heard since the start: demo-1" {
+		t.Error(got)
+	}
+}
+
+// silentNodes do not answer the operator, while the kubelet finds them ready.
+type silentNodes struct{ *fakecluster.Cluster }
+
+func (silentNodes) Node(context.Context, string) (chainclient.Node, error) {
+	return chainclient.Node{}, fakecluster.ErrDown
+}
+
+func TestOneUnansweredLookIsNoNews(t *testing.T) {
+	t.Parallel()
+	w := fakecluster.New(t, `{}`)
+	r := w.Operator()
+	w.UntilReady(r)
+	w.Rounds(r, 10)
+	r.Nodes = silentNodes{w}
+	w.Must(w.Reconcile(r))
+	w.WantCondition(v1alpha1.ConditionReady, metav1.ConditionTrue, v1alpha1.ReasonReady, "")
+}
+
+// early are nodes whose clock is behind the operator's.
+type early struct{ *fakecluster.Cluster }
+
+func (e early) Status(ctx context.Context, host, token string) (chainclient.Status, error) {
+	s, err := e.Cluster.Status(ctx, host, token)
+	s.BlockTime.Time = s.BlockTime.Add(-45 * time.Second)
+	return s, err
+}
+
+func TestAClockThatIsAheadHaltsNoChain(t *testing.T) {
+	t.Parallel()
+	w := fakecluster.New(t, `{}`)
+	r := w.Operator()
+	w.UntilReady(r)
+	r.Nodes = early{w}
+	w.Rounds(r, 6) // a block follows the other all the while
+	w.WantCondition(v1alpha1.ConditionReady, metav1.ConditionTrue, v1alpha1.ReasonReady, "")
+}
+
+func TestAChainThatStandsStillIsNotReady(t *testing.T) {
+	t.Parallel()
+	w := fakecluster.New(t, `{}`)
+	r := w.Operator()
+	w.UntilReady(r)
+	w.Stuck = true
+	w.Must(w.Reconcile(r))
+	w.Clock = w.Clock.Add(20 * time.Second)
+	w.Must(w.Reconcile(r))
+	w.WantCondition(v1alpha1.ConditionReady, metav1.ConditionTrue, v1alpha1.ReasonReady, "")
+	w.Clock = w.Clock.Add(11 * time.Second)
+	w.Must(w.Reconcile(r))
+	w.WantCondition(v1alpha1.ConditionAvailable, metav1.ConditionFalse, v1alpha1.ReasonChainHalted, "halted at height 7")
+	w.WantCondition(v1alpha1.ConditionReady, metav1.ConditionFalse, v1alpha1.ReasonNotAvailable, "ChainHalted")
+	w.Stuck = false
+	w.Must(w.Reconcile(r))
+	w.WantCondition(v1alpha1.ConditionReady, metav1.ConditionTrue, v1alpha1.ReasonReady, "")
 }

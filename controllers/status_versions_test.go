@@ -1,4 +1,4 @@
-package controllers
+package controllers_test
 
 import (
 	"context"
@@ -8,28 +8,30 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
 	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/controllers"
+	"github.com/posnet/posnet/controllers/internal/fakecluster"
 )
 
 func TestANewOperatorRecordsItsVersionAndRestartsNoPod(t *testing.T) {
 	t.Parallel()
-	w := newFakeCluster(t, `{}`)
-	w.untilReady(w.operator())
+	w := fakecluster.New(t, `{}`)
+	w.UntilReady(w.Operator())
 
-	upgraded := w.operator()
+	upgraded := w.Operator()
 	upgraded.Config.Version = "v9.0.0"
-	w.rounds(upgraded, 2)
+	w.Rounds(upgraded, 2)
 
 	n := &v1alpha1.PoSNetwork{}
-	w.get(testName, n)
+	w.Get(fakecluster.Name, n)
 	s := n.Status
-	if s.OperatorVersion != "v9.0.0" || s.NodeVersions != s.Validators[0].Version || len(w.evicted) > 0 {
-		t.Errorf("the operator has %q, the nodes have %q, and %v were evicted", s.OperatorVersion, s.NodeVersions, w.evicted)
+	if s.OperatorVersion != "v9.0.0" || s.NodeVersions != s.Validators[0].Version || len(w.Evicted) > 0 {
+		t.Errorf("the operator has %q, the nodes have %q, and %v were evicted", s.OperatorVersion, s.NodeVersions, w.Evicted)
 	}
 }
 
 func TestEachVersionOfARolloutIsListedOnce(t *testing.T) {
 	t.Parallel()
-	got := nodeVersions([]v1alpha1.ValidatorStatus{{Version: "v1"}, {Version: "v1"}, {}, {Version: "v2"}})
+	got := controllers.NodeVersions([]v1alpha1.ValidatorStatus{{Version: "v1"}, {Version: "v1"}, {}, {Version: "v2"}})
 	if got != "v1,v2" {
 		t.Errorf("got %q, want v1,v2", got)
 	}
@@ -37,8 +39,8 @@ func TestEachVersionOfARolloutIsListedOnce(t *testing.T) {
 
 func TestVersionsThatAnOlderCRDPrunesAreNotWrittenAgainAndAgain(t *testing.T) {
 	t.Parallel()
-	w := newFakeCluster(t, oneValidator)
-	r := w.operator()
+	w := fakecluster.New(t, fakecluster.OneValidator)
+	r := w.Operator()
 	r.Config.Version = "v9.0.0"
 	r.Client = interceptor.NewClient(r.Client.(client.WithWatch), interceptor.Funcs{
 		SubResourcePatch: func(
@@ -51,7 +53,7 @@ func TestVersionsThatAnOlderCRDPrunesAreNotWrittenAgainAndAgain(t *testing.T) {
 			return c.SubResource(sub).Patch(ctx, o, p, opts...)
 		},
 	})
-	w.untilReady(r)
-	w.rounds(r, 2)
-	w.wantRest(r)
+	w.UntilReady(r)
+	w.Rounds(r, 2)
+	w.WantRest(r)
 }

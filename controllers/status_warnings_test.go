@@ -1,4 +1,4 @@
-package controllers
+package controllers_test
 
 import (
 	"strings"
@@ -9,6 +9,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/controllers/internal/fakecluster"
 	"github.com/posnet/posnet/controllers/internal/warnings"
 	"github.com/posnet/posnet/hack/testing/declared"
 )
@@ -98,30 +99,30 @@ func TestDegradedDoesNotSayThatAllIsWellWhileTheNetworkWaits(t *testing.T) {
 
 func TestAFailingDeskIsAWarningOfAStableNetworkUntilItServes(t *testing.T) {
 	t.Parallel()
-	w := newServingDesk(t, "")
+	w := fakecluster.NewServingDesk(t, "")
 	want := func(warning, degraded, stalled string) {
 		t.Helper()
-		w.wantCondition(v1alpha1.ConditionReady, metav1.ConditionTrue, v1alpha1.ReasonReady, "")
-		w.wantCondition(v1alpha1.ConditionDegraded, metav1.ConditionFalse, v1alpha1.ReasonAsExpected, degraded)
-		w.wantCondition(v1alpha1.ConditionStalled, metav1.ConditionFalse, v1alpha1.ReasonAsExpected, stalled)
-		if s := w.network().Status; s.Warning != warning || s.Reason != v1alpha1.ReasonStable {
+		w.WantCondition(v1alpha1.ConditionReady, metav1.ConditionTrue, v1alpha1.ReasonReady, "")
+		w.WantCondition(v1alpha1.ConditionDegraded, metav1.ConditionFalse, v1alpha1.ReasonAsExpected, degraded)
+		w.WantCondition(v1alpha1.ConditionStalled, metav1.ConditionFalse, v1alpha1.ReasonAsExpected, stalled)
+		if s := w.Network().Status; s.Warning != warning || s.Reason != v1alpha1.ReasonStable {
 			t.Errorf("the reason is %s and the warning %q, want Stable and %q", s.Reason, s.Warning, warning)
 		}
 	}
 
-	w.edit(func(n *v1alpha1.PoSNetwork) { n.Spec.Desks[0].AddressBookConfigMap = "mistyped" })
-	w.settle()
+	w.Edit(func(n *v1alpha1.PoSNetwork) { n.Spec.Desks[0].AddressBookConfigMap = "mistyped" })
+	w.Settle()
 	const note = "DeskFailing: see the condition DesksReady"
 	want(v1alpha1.ReasonDeskFailing, note, note)
 
-	w.wait(15 * time.Second) // the writes that follow the start end here
-	before := w.writes
-	w.wait(15 * time.Second)
-	if w.writes != before {
-		t.Errorf("%d writes while nothing changes", w.writes-before)
+	w.Wait(15 * time.Second) // the writes that follow the start end here
+	before := w.Writes
+	w.Wait(15 * time.Second)
+	if w.Writes != before {
+		t.Errorf("%d writes while nothing changes", w.Writes-before)
 	}
 
-	w.edit(func(n *v1alpha1.PoSNetwork) { n.Spec.Desks[0].AddressBookConfigMap = "payees" })
-	w.settle()
+	w.Edit(func(n *v1alpha1.PoSNetwork) { n.Spec.Desks[0].AddressBookConfigMap = "payees" })
+	w.Settle()
 	want("", "nothing needs attention", "no action is needed")
 }

@@ -18,6 +18,8 @@ const (
 	maxOperatorLines = 3000
 	// maxOperatorMethods limits a type of the operator. A function that takes the type counts as a method.
 	maxOperatorMethods = 80
+	// fakeCluster is a part of the tests. It imports the operator, so no package of that can import it.
+	fakeCluster = "controllers/internal/fakecluster"
 )
 
 // operatorSubjects are the packages that the steps of a reconcile call. Only package controllers imports them.
@@ -42,7 +44,7 @@ type operatorCensus struct {
 func CheckOperator(tree fs.FS) ([]string, error) {
 	c := operatorCensus{lines: map[string]int{}, declared: map[string]bool{}, methods: map[string]int{}}
 	err := fs.WalkDir(tree, "controllers", func(name string, _ fs.DirEntry, err error) error {
-		if err != nil || !strings.HasSuffix(name, ".go") || strings.HasSuffix(name, "_test.go") {
+		if err != nil || !strings.HasSuffix(name, ".go") || strings.HasSuffix(name, "_test.go") || path.Dir(name) == fakeCluster {
 			return err
 		}
 		text, err := fs.ReadFile(tree, name)

@@ -52,7 +52,7 @@ var archives = slices.Concat(
 		Bug{"archive-restores-old-validators", "internal/archive storedBranch.looksRehearsed", `a.outlives(began)`, no,
 			"A lost zone returns long after a recovery, and a restore without the record takes its ledger for the real one."},
 	)),
-	judgedBy("controllers RefuseMakesNoGenesis|AnEmptiedBackup", breaks(verifiedBackup,
+	judgedBy("controllers/internal/backup RefuseMakesNoGenesis|AnEmptiedBackup", breaks(verifiedBackup,
 		Bug{"genesis-ignores-the-backup", "controllers/internal/backup needsSurvey", `a != v1alpha1.OtherChainsAllow`, no,
 			"The backup's location is not listed before a genesis: after a disaster, an empty chain pays every name again."},
 		Bug{"backup-forgets-its-blocks", "controllers/internal/backup recordedRange", `a.ID != b`, yes,

@@ -1,12 +1,9 @@
 package main
 
 import (
-	"bytes"
 	"context"
 	"fmt"
-	"os"
 	"os/exec"
-	"path/filepath"
 	"regexp"
 	"strings"
 	"syscall"
@@ -33,11 +30,6 @@ func goTest(ctx context.Context, root, tests string, search int, flags ...string
 	if search > 0 {
 		args = append(args, fmt.Sprint("-search=", search))
 	}
-	if uses, err := usesRapid(filepath.Join(root, filepath.FromSlash(pkg))); err != nil {
-		return verdict{}, err
-	} else if uses {
-		args = append(args, "-args", "-rapid.nofailfile", "-rapid.shrinktime=0s") // a kill is no case to keep or to make small
-	}
 	out, err := command(ctx, root, "go", args...)
 	if ctx.Err() != nil {
 		return verdict{}, ctx.Err()
@@ -49,6 +41,7 @@ func goTest(ctx context.Context, root, tests string, search int, flags ...string
 func command(ctx context.Context, dir, name string, args ...string) ([]byte, error) {
 	cmd := exec.CommandContext(ctx, name, args...)
 	cmd.Dir = dir
+	cmd.Env = append(cmd.Environ(), "RAPID_NOFAILFILE=true", "RAPID_SHRINKTIME=0s") // a kill is no case to keep or to make small
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
 	cmd.Cancel = func() error { return syscall.Kill(-cmd.Process.Pid, syscall.SIGKILL) }
 	return cmd.CombinedOutput()
@@ -78,19 +71,6 @@ func read(output string, passed bool) verdict {
 		v.test = crash.FindString(output)
 	}
 	return v
-}
-
-func usesRapid(dir string) (bool, error) {
-	files, err := filepath.Glob(filepath.Join(dir, "*_test.go"))
-	if err != nil {
-		return false, err
-	}
-	for _, name := range files {
-		if text, err := os.ReadFile(name); err != nil || bytes.Contains(text, []byte(`"pgregory.net/rapid"`)) {
-			return err == nil, err
-		}
-	}
-	return false, nil
 }
 
 // simulate lets the simulator judge a mutant instead of tests. It answers whether the simulator by itself would have noticed, without a test that

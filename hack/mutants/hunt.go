@@ -57,12 +57,12 @@ var judges = map[string][]string{
 
 	"node/gossip/internal/relay": {"node/gossip/internal/relay", "node/gossip"},
 
-	// The operator's tests drive whole reconciles.
-	"controllers/internal/bootstrap": {"controllers"},
-	"controllers/internal/observe":   {"controllers"},
-	"controllers/internal/treasury":  {"controllers"},
-	"controllers/internal/view":      {"controllers"},
-	"controllers/internal/workload":  {"controllers"},
+	// The operator's tests drive whole reconciles, so those of any subject may notice.
+	"controllers/internal/bootstrap": {"controllers/internal/bootstrap", "controllers/..."},
+	"controllers/internal/observe":   {"controllers/internal/observe", "controllers/..."},
+	"controllers/internal/treasury":  {"controllers/internal/treasury", "controllers/..."},
+	"controllers/internal/view":      {"controllers/..."},
+	"controllers/internal/workload":  {"controllers/internal/workload", "controllers/..."},
 }
 
 // try plants one mutant and lets tests or the simulator judge it.

@@ -46,7 +46,8 @@ func TestTheAdviceForAProgramThatHasEndedFollowsItsCode(t *testing.T) {
 	} {
 		in := &Input{Network: network(t, x.spec), FirstHeight: 40}
 		d := declared(in)[0]
-		d.state = companion.State{Problem: "the cause; try --node", Reason: termination.Reason{Code: x.code, Cause: "the cause", Height: 22}}
+		d.state = companion.State{Problem: "the cause; try --node",
+			Reason: termination.Reason{Code: x.code, Cause: "the cause", Height: 22}}
 		if got := whyItCannotRun(in, d); !strings.HasPrefix(got, "the cause") || !strings.Contains(got, x.want) || strings.Contains(got, "--") {
 			t.Errorf("with the code %s, the message is %q, want %q and no flag", x.code, got, x.want)
 		}

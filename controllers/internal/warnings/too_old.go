@@ -12,7 +12,7 @@ import (
 // TooOld warns of the nodes that are too old, or that clients take for too old.
 func TooOld(pods view.Pods) Warning {
 	const manual = "; see docs/troubleshooting.md#imagetooold"
-	tooOld := pods.Ordinals((*view.Pod).IsTooOld)
+	tooOld := pods.Ordinals(func(v *view.Pod) bool { return view.IsTooOld(v.Node) })
 	refused := pods.Ordinals(func(v *view.Pod) bool { return v.LacksLosses })
 
 	w := Warning{Name: v1alpha1.ReasonImageTooOld}

@@ -64,3 +64,13 @@ func TestOnlyAFileThatExistsIsWritten(t *testing.T) {
 		t.Errorf("the file has %q (%v)", text, err)
 	}
 }
+
+func FuzzMessage(f *testing.F) {
+	f.Add(`{"code":"loss","cause":"stopped","height":22}` + "\nposnet: stopped\n")
+	f.Fuzz(func(t *testing.T, text string) {
+		Parse(text)
+		if got := Parse(Message(With(errors.New(text), Reason{Code: Loss, Cause: text}))); got.Code != Loss {
+			t.Errorf("an error with the text %q has the code %q", text, got.Code)
+		}
+	})
+}

@@ -91,7 +91,7 @@ func TestOnlyAnUnknownCommandOrFlagEndsWithTheCodeOfAnOldImage(t *testing.T) {
 		"future": termination.UnknownUsage, "archive future": termination.UnknownUsage, "follow --future": termination.UnknownUsage,
 		"follow --timeout=soon": "",
 	} {
-		_, err := cli.Execute(t.Context(), New(), strings.Fields(line))
+		_, err := cli.Execute(t.Context(), commands.New(), strings.Fields(line))
 		if got := termination.Parse(termination.Message(err)).Code; err == nil || got != want {
 			t.Errorf("posnet %s ends with %v and the code %q, want %q", line, err, got, want)
 		}

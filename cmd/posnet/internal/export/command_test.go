@@ -54,7 +54,8 @@ func TestWrongFlagsAreExplained(t *testing.T) {
 func TestAnUnusableURLEndsWithItsCodeAndWithoutItsPassword(t *testing.T) {
 	t.Setenv(targetVariable, "postgres://me:hunter2%@db/books")
 	_, err := clitest.Run(t, NewCommand(), "--genesis-hash="+chain.Hash{1}.String())
-	if message := termination.Message(err); termination.Parse(message).Code != termination.NoDatabase || strings.Contains(message, "hunter2") {
+	if message := termination.Message(err); termination.Parse(message).Code != termination.NoDatabase ||
+		strings.Contains(message, "hunter2") {
 		t.Errorf("the termination message is %q", message)
 	}
 }

@@ -1,0 +1,5 @@
+//go:build !race || full
+
+package fakecluster
+
+const onlyConcurrent = false
