@@ -39,6 +39,7 @@ updates:
       - /
       - /clients/typescript
       - /clients/typescript/test/workerd
+      - /clients/typescript/typescript5
     schedule:
       interval: weekly
     commit-message:

@@ -40,7 +40,7 @@ jobs:
           RELEASE_TAG: ${{ github.ref_name }}
       - name: Check the TypeScript client against the test vectors
         working-directory: clients/typescript
-        run: npm ci --ignore-scripts && npm run check && node --test dist-test/vectors.test.js
+        run: npm ci --ignore-scripts && npm run check && node --test test/vectors.test.ts
       - uses: actions/upload-artifact@043fb46d1a93c77aae656e7c1c64a875d1fc6a0a # v7.0.1
         with:
           name: release

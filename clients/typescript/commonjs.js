@@ -17,7 +17,7 @@ buildSync({
   bundle: true,
   format: "cjs",
   platform: "node",
-  target: "es2022",
+  target: "node26",
 });
 writeFileSync("dist/cjs/package.json", '{ "type": "commonjs" }\n');
 writeFileSync("dist/cjs/THIRD-PARTY-LICENSES", notices.join("\n"));

@@ -27,9 +27,9 @@ typescript_ready() {
   fi
 }
 
-# build_typescript compiles the TypeScript client and its tests, unless no file has changed since it last did.
+# build_typescript compiles the TypeScript client and checks the types of its tests, unless no file has changed since it last did.
 build_typescript() {
-  local stamp="$TYPESCRIPT/dist-test/.built" changed
+  local stamp="$TYPESCRIPT/node_modules/.built" changed
   changed="$(find "$TYPESCRIPT"/{src,test,dist,*.json} node/httpapi/openapi.yaml -newer "$stamp" 2>/dev/null)" || changed=missing
   if [[ -z "$changed" ]]; then return 0; fi
 

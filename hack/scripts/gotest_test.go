@@ -93,7 +93,7 @@ func TestEveryTestThatAScriptNamesExists(t *testing.T) {
 func TestTheTypeScriptClientIsBuiltAgainOnlyAfterAChange(t *testing.T) {
 	t.Parallel()
 	const commands = `source hack/scripts/clients.sh
-mkdir -p node/httpapi "$TYPESCRIPT"/{src,test,dist,dist-test}
+mkdir -p node/httpapi "$TYPESCRIPT"/{src,test,dist,node_modules}
 touch node/httpapi/openapi.yaml "$TYPESCRIPT"/{package.json,src/a.ts}
 build_typescript
 build_typescript

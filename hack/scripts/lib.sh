@@ -180,7 +180,7 @@ return_files_to_user() {
   local path
   [[ -n "${SUDO_UID:-}" && "$(id -u)" == 0 ]] || return 0
   [[ -n "$(find "$ROOT/." -maxdepth 0 -user "$SUDO_UID")" ]] || return 0
-  for path in "$ROOT"/{bin,dist,demo,.localkube} "$ROOT"/clients/typescript/{node_modules,dist,dist-test,src/api.ts}; do
+  for path in "$ROOT"/{bin,dist,demo,.localkube} "$ROOT"/clients/typescript/{node_modules,typescript5/node_modules,dist,src/api.ts}; do
     # A running demo may delete a file meanwhile.
     if [[ -e "$path" ]]; then chown -hR "$SUDO_UID:$SUDO_GID" "$path" || true; fi
   done

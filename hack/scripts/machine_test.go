@@ -89,7 +89,7 @@ func link(t *testing.T, dir, name string) {
 // filesNamed returns the repository's source files whose name matches a pattern, such as /hack/bench/go.mod.
 func filesNamed(t *testing.T, pattern string) (files []string) {
 	t.Helper()
-	notSources := []string{".git", ".localkube", ".devnet", "bin", "demo", "dist", "dist-test", "node_modules", "testdata"}
+	notSources := []string{".git", ".localkube", ".devnet", "bin", "demo", "dist", "node_modules", "testdata"}
 	must(t, fs.WalkDir(os.DirFS(repository), ".", func(path string, entry fs.DirEntry, err error) error {
 		if err != nil {
 			return err

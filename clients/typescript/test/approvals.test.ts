@@ -4,8 +4,8 @@ import { test } from "node:test";
 
 import { ApprovalFile } from "../dist/index.js";
 import { encodeField, fieldOf, withoutField } from "../dist/name-field.js";
-import { genesisHash } from "./fake-chain.js";
-import { acme, approvedFile, bob, cancellation, carol, dan, nameless, payment, proposal, start, wage } from "./payments.js";
+import { genesisHash } from "./fake-chain.ts";
+import { acme, approvedFile, bob, cancellation, carol, dan, nameless, payment, proposal, start, wage } from "./payments.ts";
 
 const vectors = JSON.parse(readFileSync(new URL("../../vectors.json", import.meta.url), "utf8"));
 const file = await approvedFile(payment("wages"), "wages");

@@ -4,8 +4,8 @@ import { test, type TestContext } from "node:test";
 
 import { ApprovalFile, checkProof, connect, formatUnits, hashFile, Key, type Network, parseUnits, pos, units } from "../dist/index.js";
 import { fileOutbox } from "../dist/node/index.js";
-import { temporaryDirectory } from "./directory.js";
-import { FakeChain, genesisHash } from "./fake-chain.js";
+import { temporaryDirectory } from "./directory.ts";
+import { FakeChain, genesisHash } from "./fake-chain.ts";
 
 const [acme, bob] = [1, 2].map((i) => Key.fromSeed(new Uint8Array(32).fill(i))) as [Key, Key];
 const part = { to: bob.address, amount: 5n, asset: "POS" };

@@ -30,8 +30,7 @@ export async function inPage(script: string): Promise<unknown> {
       const tell = (what) => fetch("/told", { method: "POST", body: JSON.stringify(what) });
       (async () => { ${script} })().then((result) => tell({ result }), (error) => tell({ error: String(error) }));
     </script>`;
-  let tell: (text: string) => void;
-  const told = new Promise<string>((resolve) => (tell = resolve));
+  const { promise: told, resolve: tell } = Promise.withResolvers<string>();
   const server = createServer(async (req, res) => {
     if (req.url === "/told") tell(Buffer.concat(await req.toArray()).toString());
     if (req.url === "/" || req.url === "/told") return void res.writeHead(200, { "Content-Type": "text/html" }).end(page);

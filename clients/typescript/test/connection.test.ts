@@ -7,9 +7,9 @@ import { promisify } from "node:util";
 
 import { configure, type ConnectOptions } from "../dist/config.js";
 import { connect } from "../dist/index.js";
-import { temporaryDirectory } from "./directory.js";
-import { genesisHash } from "./fake-chain.js";
-import { address, FakeServer, type Fault, needsOpenSSL, page, refusal, selfSigned } from "./fake-server.js";
+import { temporaryDirectory } from "./directory.ts";
+import { genesisHash } from "./fake-chain.ts";
+import { address, FakeServer, type Fault, needsOpenSSL, page, refusal, selfSigned } from "./fake-server.ts";
 
 /** Longer than any test may take. */
 const timeout = 600_000;

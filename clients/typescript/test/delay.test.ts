@@ -2,8 +2,8 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 
 import type { Network, PosnetError } from "../dist/index.js";
-import { FakeChain } from "./fake-chain.js";
-import { acme, approvedFile, nameless, outboxWith, payment, wages } from "./payments.js";
+import { FakeChain } from "./fake-chain.ts";
+import { acme, approvedFile, nameless, outboxWith, payment, wages } from "./payments.ts";
 
 function unknownBecause(reason: string): (error: PosnetError) => boolean {
   return ({ code, message }) => code === "not_known" && message.endsWith(`; a node last reported: ${reason}`);

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { execFile } from "node:child_process";
 import { copyFileSync, readFileSync, writeFileSync } from "node:fs";
-import { join, resolve } from "node:path";
+import { join } from "node:path";
 import { after, before, test } from "node:test";
 import { promisify } from "node:util";
 
@@ -9,9 +9,9 @@ import type { TxFields } from "../dist/api.js";
 import { connect, type Entry, Key, type Network, type Outbox, PosnetError } from "../dist/index.js";
 import { sign } from "../dist/signed.js";
 import { bodyOf } from "../dist/transaction.js";
-import { chromium, inPage } from "./browser.js";
-import { type Devnet, LossyProxy, randomFrom, startDevnet } from "./devnet.js";
-import { temporaryDirectory } from "./directory.js";
+import { chromium, inPage } from "./browser.ts";
+import { type Devnet, LossyProxy, randomFrom, startDevnet } from "./devnet.ts";
+import { temporaryDirectory, temporaryProject } from "./directory.ts";
 
 const posnet = process.env.POSNET;
 const options = posnet ? { timeout: 300_000 } : { skip: "POSNET names no posnet program; make clients-test builds one" };
@@ -232,10 +232,10 @@ test("the example of the README pays once when it runs twice at once, and again 
     .replace(/http:\/\/127\.0\.0\.1:805(\d)/g, (_, i) => devnet.urls[Number(i)]!)
     .replace("EURB.812.3", await issueEuros(temporaryDirectory(t)))
     .replace(/pos1\w{58}/, shop);
-  const program = resolve("dist-test/readme.js"); // in the package, so that it finds it by its name
-  writeFileSync(program, script);
 
-  const directory = temporaryDirectory(t);
+  const directory = temporaryProject(t);
+  const program = join(directory, "readme.mjs");
+  writeFileSync(program, script);
   copyFileSync(devnet.faucetFile, join(directory, "customer.pem"));
   const run = async () => (await promisify(execFile)(process.execPath, [program], { cwd: directory })).stdout;
 

@@ -8,8 +8,8 @@ import { fieldOf } from "../dist/name-field.js";
 import { paymentsOf, weightOf } from "../dist/parts.js";
 import { isTicket } from "../dist/ticket.js";
 import { type Body, bodyOf, decodeBody, fieldsOf, idOf } from "../dist/transaction.js";
-import { FakeClock } from "./fake-clock.js";
-import { FakeLedger, tagIn, type TicketRecord } from "./fake-ledger.js";
+import { FakeClock } from "./fake-clock.ts";
+import { FakeLedger, tagIn, type TicketRecord } from "./fake-ledger.ts";
 
 export const genesisHash = "ab".repeat(32);
 export const euro = "EURB.812.3";

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test, type TestContext } from "node:test";
 
 import { Gatherer, type Member } from "../dist/gatherer.js";
-import { FakeClock, settle } from "./fake-clock.js";
+import { FakeClock, settle } from "./fake-clock.ts";
 
 type Call = Member & { name: string };
 

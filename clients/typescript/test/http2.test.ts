@@ -11,10 +11,10 @@ import { getCACertificates, setDefaultCACertificates } from "node:tls";
 import { connect, type ConnectOptions } from "../dist/index.js";
 import { Setting } from "../dist/setting.js";
 import { Trust } from "../dist/trust.js";
-import { temporaryDirectory } from "./directory.js";
-import { genesisHash } from "./fake-chain.js";
-import { FakeClock } from "./fake-clock.js";
-import { address, answers, needsOpenSSL, selfSigned } from "./fake-server.js";
+import { temporaryDirectory } from "./directory.ts";
+import { genesisHash } from "./fake-chain.ts";
+import { FakeClock } from "./fake-clock.ts";
+import { address, answers, needsOpenSSL, selfSigned } from "./fake-server.ts";
 
 /** A node behind an ingress that offers both versions of HTTP, and whose certificate the process trusts. */
 class Ingress extends EventEmitter<{ held: [answer: () => void] }> {

@@ -5,7 +5,7 @@ import { InvoicePaidError } from "../dist/index.js";
 import { idOf } from "../dist/transaction.js";
 import {
   acme, approvedFile, carol, connections, leaveInFlight, nameless, outboxWith, payment, proposal, start, startKnown, wage,
-} from "./payments.js";
+} from "./payments.ts";
 
 const january = payment("january", { memo: "Rent" });
 const february = { ...wage, once: "february", memo: " rent", amount: 6n };

@@ -4,10 +4,10 @@ import { test, type TestContext } from "node:test";
 import { connect, Key, LossError } from "../dist/index.js";
 import { grace } from "../dist/nodes.js";
 import { idOf } from "../dist/transaction.js";
-import { euro, FakeChain, genesisHash } from "./fake-chain.js";
-import { FakeClock } from "./fake-clock.js";
-import { nameless, outboxWith, payment } from "./payments.js";
-import { type Behaviour, SharingChain } from "./sharing-chain.js";
+import { euro, FakeChain, genesisHash } from "./fake-chain.ts";
+import { FakeClock } from "./fake-clock.ts";
+import { nameless, outboxWith, payment } from "./payments.ts";
+import { type Behaviour, SharingChain } from "./sharing-chain.ts";
 
 const [acme, bob] = [1, 2].map((i) => Key.fromSeed(new Uint8Array(32).fill(i))) as [Key, Key];
 const wage = { to: bob.address, amount: 5n, asset: "POS" };

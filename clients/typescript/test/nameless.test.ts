@@ -5,7 +5,7 @@ import { test } from "node:test";
 import { type Body, idOf } from "../dist/transaction.js";
 import {
   acme, approvedFile, brokenSigner, cancellation, connections, nameless, outboxWith, payment, proposal, start, terms, wages,
-} from "./payments.js";
+} from "./payments.ts";
 
 const stored = nameless.payment("wages");
 const firstDeal = nameless.payment("wages#1");

@@ -4,11 +4,11 @@ import { test } from "node:test";
 
 import { fieldOf } from "../dist/name-field.js";
 import { idOf } from "../dist/transaction.js";
-import { euro, type FakeChain } from "./fake-chain.js";
+import { euro, type FakeChain } from "./fake-chain.ts";
 import {
   acme, approvedFile, bob, brokenSigner, cancellation, carol, connections, dealOfRun, leaveInFlight, payment, proposal, start, startKnown,
   wage, wages,
-} from "./payments.js";
+} from "./payments.ts";
 
 /** The last part of each path, with "ID" for that of a transaction. */
 const steps = (chain: FakeChain) => chain.requests.map((path) => path.split("/").at(-1)!.replace(/^[0-9a-f]{64}$/, "ID"));

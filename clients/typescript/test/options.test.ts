@@ -5,8 +5,8 @@ import { runInNewContext } from "node:vm";
 import { connect, Key } from "../dist/index.js";
 import { paymentsOf } from "../dist/parts.js";
 import { idOf } from "../dist/transaction.js";
-import { euro, FakeChain } from "./fake-chain.js";
-import { nameless, outboxWith } from "./payments.js";
+import { euro, FakeChain } from "./fake-chain.ts";
+import { nameless, outboxWith } from "./payments.ts";
 
 const [acme, bob, carol] = [1, 2, 3].map((i) => Key.fromSeed(new Uint8Array(32).fill(i))) as [Key, Key, Key];
 const wage = { to: bob.address, amount: 5n, asset: "POS" };

@@ -6,7 +6,7 @@ import { test } from "node:test";
 import { fileOutbox } from "@posnet/client/node";
 
 import { Entry } from "../dist/outbox.js";
-import { temporaryDirectory } from "./directory.js";
+import { temporaryDirectory } from "./directory.ts";
 
 // Release 5c456ac8 stored this value, for a chain with this genesis.
 const released = readFileSync("test/testdata/released-outbox-value.json", "utf8");

@@ -7,7 +7,7 @@ import { cancellationOrder, paymentOrder } from "../dist/order.js";
 import { sign, signApproval } from "../dist/signed.js";
 import { ticketFor } from "../dist/ticket.js";
 import { type Body, idOf } from "../dist/transaction.js";
-import { FakeChain, genesisHash } from "./fake-chain.js";
+import { FakeChain, genesisHash } from "./fake-chain.ts";
 
 export const [acme, bob, carol, dan] = [1, 2, 3, 4].map((i) => Key.fromSeed(new Uint8Array(32).fill(i))) as [Key, Key, Key, Key];
 export const wage = { to: bob.address, amount: 5n, asset: "POS" };

@@ -6,8 +6,8 @@ import { Key } from "../dist/index.js";
 import { fileOutbox } from "../dist/node/index.js";
 import { ticketFor } from "../dist/ticket.js";
 import { type Body, fieldsOf, idOf } from "../dist/transaction.js";
-import { temporaryDirectory } from "./directory.js";
-import { FakeChain, genesisHash } from "./fake-chain.js";
+import { temporaryDirectory } from "./directory.ts";
+import { FakeChain, genesisHash } from "./fake-chain.ts";
 
 const [acme, bob] = [1, 2].map((i) => Key.fromSeed(new Uint8Array(32).fill(i))) as [Key, Key];
 const paid = { once: "Invoice 1", to: bob.address, amount: 5n, memo: "café", asset: "POS" };

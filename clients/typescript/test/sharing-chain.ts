@@ -1,6 +1,6 @@
 // A fake chain with the routes that calls share, whose nodes can misbehave.
 import { type Body, idOf } from "../dist/transaction.js";
-import { decodeSigned, FakeChain, genesisHash } from "./fake-chain.js";
+import { decodeSigned, FakeChain, genesisHash } from "./fake-chain.ts";
 
 const routes = {
   genesis: /\/genesis$/,

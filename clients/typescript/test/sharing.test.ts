@@ -5,9 +5,9 @@ import { connect, Key, type Outbox, type PosnetError, type Signer } from "../dis
 import { paymentOrder } from "../dist/order.js";
 import { ticketFor } from "../dist/ticket.js";
 import { type Body, idOf } from "../dist/transaction.js";
-import { euro, genesisHash } from "./fake-chain.js";
-import { FakeClock, settle } from "./fake-clock.js";
-import { answer, type Behaviour, edited, failing, frozen, page, refusing, SharingChain, waiting } from "./sharing-chain.js";
+import { euro, genesisHash } from "./fake-chain.ts";
+import { FakeClock, settle } from "./fake-clock.ts";
+import { answer, type Behaviour, edited, failing, frozen, page, refusing, SharingChain, waiting } from "./sharing-chain.ts";
 
 const [acme, bob] = [1, 2].map((i) => Key.fromSeed(new Uint8Array(32).fill(i))) as [Key, Key];
 const wage = { to: bob.address, amount: 5n, asset: "POS" };
@@ -396,8 +396,7 @@ test("a slow signer delays no other call", async (t) => {
 
 test("a deadline shortens the wait of a shared request, but ends only its own call", async (t) => {
   const { clock, chain, pay } = await start(t, { timeout: 3_000 });
-  let release!: () => void;
-  const released = new Promise<void>((resolve) => (release = resolve));
+  const { promise: released, resolve: release } = Promise.withResolvers<void>();
   const signer: Signer = { address: acme.address, sign: (message) => released.then(() => acme.sign(message)) };
 
   const early = pay("early", {}, undefined, signer);

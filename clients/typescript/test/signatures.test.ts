@@ -14,7 +14,7 @@ import { Recent } from "../dist/recent.js";
 import { nativeHash, sha256 } from "../dist/sha256.js";
 import { encodingOf, mostDigitsOf } from "../dist/signed.js";
 import { bodyOf } from "../dist/transaction.js";
-import { euro, FakeChain } from "./fake-chain.js";
+import { euro, FakeChain } from "./fake-chain.ts";
 
 const vectors = JSON.parse(readFileSync(new URL("../../vectors.json", import.meta.url), "utf8"));
 const seed = new Uint8Array(32).fill(1);

@@ -7,8 +7,8 @@ import { connect, PosnetError } from "../dist/index.js";
 import { invoicePaid } from "../dist/invoices.js";
 import { Nodes } from "../dist/nodes.js";
 import { sleep } from "../dist/time.js";
-import { FakeChain, genesisHash } from "./fake-chain.js";
-import { FakeClock } from "./fake-clock.js";
+import { FakeChain, genesisHash } from "./fake-chain.ts";
+import { FakeClock } from "./fake-clock.ts";
 
 /** By host name, in milliseconds. */
 const delays: Record<string, number> = { off: 3_600_000, late: 600, far: 1_000, farther: 1_300 };

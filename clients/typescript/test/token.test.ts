@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { test } from "node:test";
 
 import { tokenFromEnvironment } from "../dist/token.js";
-import { temporaryDirectory } from "./directory.js";
+import { temporaryDirectory } from "./directory.ts";
 
 test("the token comes from the variable, else from a file of limited size", (t) => {
   const file = join(temporaryDirectory(t), "tokens");

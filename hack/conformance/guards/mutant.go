@@ -63,7 +63,7 @@ func buildGo(ctx context.Context, pkg, file string, mutated []byte, dir string) 
 // buildTypeScript copies the built package, and compiles the changed project again. It does not check types, because a
 // removal leaves unused names.
 func buildTypeScript(ctx context.Context, file string, mutated []byte, dir string) (string, error) {
-	err := copyParts(typeScriptDir, dir, "package.json", "tsconfig.json", "src", "dist", "dist-test")
+	err := copyParts(typeScriptDir, dir, "package.json", "tsconfig.json", "src", "dist", "test/driver.ts")
 	if err != nil {
 		return "", err
 	}
@@ -86,7 +86,7 @@ func buildTypeScript(ctx context.Context, file string, mutated []byte, dir strin
 	if err != nil {
 		return "", err
 	}
-	return withDriver(ctx, "typescript", filepath.Join(dir, typeScriptDir, "dist-test", "driver.js"))
+	return withDriver(ctx, "typescript", filepath.Join(dir, typeScriptDir, "test", "driver.ts"))
 }
 
 func buildPython(ctx context.Context, file string, mutated []byte, dir string) (string, error) {
@@ -111,9 +111,6 @@ func withDriver(ctx context.Context, client, script string) (string, error) {
 
 // copyParts copies files and directories of a client to the same paths below dir.
 func copyParts(clientDir, dir string, parts ...string) error {
-	if err := os.MkdirAll(filepath.Join(dir, clientDir), 0o700); err != nil {
-		return err
-	}
 	for _, part := range parts {
 		if err := copyPath(clientDir+part, filepath.Join(dir, clientDir, part)); err != nil {
 			return err
@@ -133,6 +130,9 @@ func copyPath(from, to string) error {
 
 	content, err := os.ReadFile(from)
 	if err != nil {
+		return err
+	}
+	if err := os.MkdirAll(filepath.Dir(to), 0o700); err != nil {
 		return err
 	}
 	return os.WriteFile(to, content, 0o600)

@@ -13,13 +13,12 @@ import type { TestContext } from "node:test";
 
 import { buildSync } from "esbuild";
 
-import { temporaryDirectory } from "../directory.js";
-import { FakeChain } from "../fake-chain.js";
-import type { Call } from "./shop.js";
+import { temporaryDirectory } from "../directory.ts";
+import { FakeChain } from "../fake-chain.ts";
+import type { Call } from "./shop.ts";
 
-const installed = createRequire(new URL("../../test/workerd/package.json", import.meta.url));
-const workerd: string = installed("workerd").default;
-const entryPoints = [join(import.meta.dirname, "shop.js")];
+const workerd: string = createRequire(import.meta.url)("workerd").default;
+const entryPoints = [join(import.meta.dirname, "shop.ts")];
 const bundle = buildSync({ entryPoints, bundle: true, format: "esm", write: false }).outputFiles[0]!.text;
 
 export interface Compatibility {

@@ -2,9 +2,9 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
-import { euro } from "../fake-chain.js";
-import { type Compatibility, Worker } from "./runtime.js";
-import type { Call } from "./shop.js";
+import { euro } from "../fake-chain.ts";
+import { type Compatibility, Worker } from "./runtime.ts";
+import type { Call } from "./shop.ts";
 
 const compatibilities: Compatibility[] = [
   { date: "2024-09-23", flags: ["nodejs_compat"] }, // it has `process`, and refuses the option `cache`
