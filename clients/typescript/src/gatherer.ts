@@ -37,12 +37,7 @@ class Group<Call, Answer> {
   size = 0;
   timer: ReturnType<typeof setTimeout> | undefined;
   request: AbortController | undefined;
-  readonly answers: Promise<Map<Call, Answer> | "alone">;
-  resolve!: (answers: Promise<Map<Call, Answer>> | "alone") => void;
-
-  constructor() {
-    this.answers = new Promise((resolve) => (this.resolve = resolve));
-  }
+  readonly answers = Promise.withResolvers<Map<Call, Answer> | "alone">();
 }
 
 /**
@@ -70,7 +65,7 @@ export class Gatherer<Key, Call extends Member, Answer> {
 
     const group = this.#enter(queue, call);
     try {
-      const answers = await until(call.deadline, unlessAborted(call.signal, () => group.answers)).catch(() => undefined);
+      const answers = await until(call.deadline, unlessAborted(call.signal, () => group.answers.promise)).catch(() => undefined);
       call.signal?.throwIfAborted();
       return answers === "alone" ? { own: await alone() } : { shared: answers?.get(call) };
     } finally {
@@ -106,7 +101,7 @@ export class Gatherer<Key, Call extends Member, Answer> {
     queue.open = undefined;
     queue.inFlight++;
     clearTimeout(group.timer);
-    group.resolve(group.calls.size === 1 ? "alone" : this.#ask(queue.key, group));
+    group.answers.resolve(group.calls.size === 1 ? "alone" : this.#ask(queue.key, group));
   }
 
   async #ask(key: Key, group: Group<Call, Answer>): Promise<Map<Call, Answer>> {

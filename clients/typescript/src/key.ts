@@ -39,7 +39,7 @@ export class Key {
     }
     let der: Uint8Array;
     try {
-      der = Uint8Array.from(atob(block[2]!.replace(/\s/g, "")), (c) => c.charCodeAt(0));
+      der = Uint8Array.fromBase64(block[2]!.replace(/\s/g, ""));
     } catch {
       throw new TypeError("the key file is damaged: copy it again");
     }

@@ -232,7 +232,7 @@ const hashOf = (data: Uint8Array) => bytesToHex(sha256(data));
 
 function base64(text: unknown): Uint8Array {
   try {
-    if (typeof text === "string") return Uint8Array.from(atob(text), (c) => c.charCodeAt(0));
+    if (typeof text === "string") return Uint8Array.fromBase64(text);
   } catch {
     // said below
   }

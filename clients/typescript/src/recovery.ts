@@ -125,7 +125,7 @@ function encodeRecord(r: RawRecord): Uint8Array {
 }
 
 function certificateItem(c: NonNullable<RawRecord["carried"]>): Item {
-  const signers = Uint8Array.from(atob(c.signers), (letter) => letter.charCodeAt(0));
+  const signers = Uint8Array.fromBase64(c.signers);
   const signatures = (c.signatures ?? []).map((signature) => hexToBytes(signature));
   return [BigInt(c.height), BigInt(c.round), hexToBytes(c.blockHash), signers, signatures];
 }

@@ -48,8 +48,7 @@ export class Slots {
       return true;
     }
 
-    let grant!: () => void;
-    const granted = new Promise<void>((resolve) => (grant = resolve));
+    const { promise: granted, resolve: grant } = Promise.withResolvers<void>();
     this.#queue.add(grant);
     await unlessAborted(signal, () => until(Date.now() + patience, granted)).catch(() => {});
 

@@ -23,8 +23,8 @@ export async function unlessAborted<T>(signal: AbortSignal | undefined, work: ()
   if (!signal) return work();
   signal.throwIfAborted();
 
-  let abort!: () => void;
-  const aborted = new Promise<never>((_, reject) => (abort = () => reject(signal.reason)));
+  const { promise: aborted, reject } = Promise.withResolvers<never>();
+  const abort = () => reject(signal.reason);
   signal.addEventListener("abort", abort);
   try {
     return await Promise.race([work(), aborted]);
@@ -35,11 +35,9 @@ export async function unlessAborted<T>(signal: AbortSignal | undefined, work: ()
 
 /** Returns the result of `work`, or abandons it and throws at the deadline. */
 export async function until<T>(deadline: number, work: T | PromiseLike<T>): Promise<T> {
-  let timer: ReturnType<typeof setTimeout> | undefined;
-  const late = new Promise<never>((_, reject) => {
-    const left = Math.min(Math.max(deadline - Date.now(), 0), longestTimer);
-    timer = setTimeout(() => reject(new Error("no answer before the timeout")), left);
-  });
+  const { promise: late, reject } = Promise.withResolvers<never>();
+  const left = Math.min(Math.max(deadline - Date.now(), 0), longestTimer);
+  const timer = setTimeout(() => reject(new Error("no answer before the timeout")), left);
 
   try {
     return await Promise.race([work, late]);
