@@ -1,7 +1,6 @@
 package recovery
 
 import (
-	"bytes"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -61,9 +60,7 @@ func Parse(b []byte) (*List, error) {
 
 func parseRecords(b []byte) (*List, error) {
 	var f file
-	decoder := json.NewDecoder(bytes.NewReader(b))
-	decoder.DisallowUnknownFields()
-	if err := decoder.Decode(&f); err != nil {
+	if err := textfile.StrictJSON(b, &f); err != nil {
 		return nil, err
 	}
 	if len(f.Records) == 0 {

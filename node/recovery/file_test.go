@@ -86,6 +86,7 @@ func TestAFileIsTheSameWhateverSavedIt(t *testing.T) {
 		"between empty lines":    "\n\n" + text + "\n\n",
 		"in one line":            string(fileOfRecords(t, frozenList(t).Records()...)),
 		"with escaped letters":   strings.ReplaceAll(text, "ü", `\u00fc`),
+		"with upper-case keys":   strings.ReplaceAll(text, `"round"`, `"ROUND"`),
 		"with a null":            strings.ReplaceAll(text, `"acceptLoss": true`, `"carried": null, "acceptLoss": true`),
 	} {
 		l, err := recovery.Parse([]byte(saved))
@@ -111,6 +112,7 @@ func TestADamagedFileIsRefusedWithItsCause(t *testing.T) {
 		"too many bytes":            {text + strings.Repeat(" ", recovery.MaxFileBytes), "at most 8388608"},
 		"no record":                 {`{"format": "posnet-recovery-1", "records": []}`, "no record"},
 		"an unknown field":          {with(`"round"`, `"serial": 1, "round"`), `unknown field "serial"`},
+		"a repeated field":          {with(`"round"`, `"round": 99, "round"`), "duplicate"},
 		"a changed newest record":   {with("all is lost", "all is well"), "does not have the fingerprint"},
 		"a changed earlier record":  {with("Zürich", "Basel"), "earlier recovery record"},
 		"a changed replaced record": {with("stalled", "went on"), "replaced recovery record"},

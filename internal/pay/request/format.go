@@ -1,7 +1,6 @@
 package request
 
 import (
-	"bytes"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -58,9 +57,7 @@ func Parse(data []byte) (*Request, error) {
 
 func decode(text []byte) (name string, files []*approval.File, err error) {
 	var s stored[[maxCancellations + 1]json.RawMessage] // further elements take no memory
-	decoder := json.NewDecoder(bytes.NewReader(text))
-	decoder.DisallowUnknownFields()
-	err = decoder.Decode(&s)
+	err = textfile.StrictJSON(text, &s)
 
 	switch {
 	case s.Version > cancellationVersion:
@@ -68,8 +65,6 @@ func decode(text []byte) (name string, files []*approval.File, err error) {
 			s.Version, cancellationVersion)
 	case err != nil:
 		return "", nil, err
-	case decoder.InputOffset() < int64(len(text)):
-		return "", nil, errors.New("something follows the end of the JSON")
 	case s.Version != runVersion && s.Version != cancellationVersion:
 		return "", nil, fmt.Errorf("version must be %d or %d", runVersion, cancellationVersion)
 	case s.Name == "":

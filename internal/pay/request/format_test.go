@@ -190,13 +190,23 @@ func TestADamagedRequestIsRefusedWithAReason(t *testing.T) {
 		"the name is missing":        strings.Replace(text, `"may"`, `""`, 1),
 		`the name "june#1"`:          strings.Replace(text, `"may"`, `"june"`, 1),
 		"is not of this transaction": strings.ReplaceAll(text, `"genesisHash": "07`, `"genesisHash": "08`),
-		"unexpected EOF":             text[:len(text)/2],
-		"something follows":          text + text,
+		"unexpected end":             text[:len(text)/2],
+		"after top-level value":      text + text,
+		"line 2: duplicate":          strings.Replace(text, `"version": 2`, `"version": 2, "version": 2`, 1),
+		"line 3: duplicate":          strings.Replace(text, `"version": 2`, `"version": 2, "Name": "june"`, 1),
 		"more than 4194304 bytes":    text + strings.Repeat(" ", request.MaxBytes),
 	} {
 		if _, err := request.Parse([]byte(damaged)); err == nil || !strings.Contains(err.Error(), says) {
 			t.Errorf("got %v, want an error with %q", err, says)
 		}
+	}
+}
+
+func TestARequestOpensWithAByteOrderMarkAndKeysInAnotherCase(t *testing.T) {
+	t.Parallel()
+	text := "\ufeff" + strings.Replace(string(readFixture(t)), `"name"`, `"NAME"`, 1)
+	if r, err := request.Parse([]byte(text)); err != nil || r.Name() != "may" {
+		t.Errorf("got %v and %v, want the request may", r, err)
 	}
 }
 
