@@ -11,8 +11,9 @@ import (
 const AmpleOpenFiles = 8192
 
 const (
-	// reservedFiles is what HTTP clients leave to the rest of a node, if the limit allows it: maxStoreFiles, 320
-	// connections that peers open, as many that the node opens, and a margin for the consensus log and the sign-state.
+	// reservedFiles is how many files a node keeps for everything but HTTP connections. The database takes maxStoreFiles.
+	// Connections with peers take 640 by default, half of them in each direction. The rest is a margin for the consensus
+	// log and the sign-state.
 	reservedFiles = 2048
 	// maxStoreFiles is Pebble's default.
 	maxStoreFiles = 1000
@@ -30,11 +31,17 @@ type fileShares struct {
 // open fit into any limit from 1,024.
 func shareFiles(limit uint64) fileShares {
 	all := int(min(cmp.Or(limit, AmpleOpenFiles), math.MaxInt32))
+
+	// Under a low limit the reserve would leave nothing for HTTP, so HTTP always gets a quarter.
 	forHTTP := max(all/4, all-reservedFiles)
-	eighth := max(1, forHTTP/8)
+
+	// The private port and the debug port each get an eighth of that, and the API gets the other six eighths.
+	forSidePort := max(1, forHTTP/8)
+	forAPI := 6 * forSidePort
+
 	return fileShares{
-		api:      min(6*eighth, httpapi.MaxConnections),
-		sidePort: min(eighth, httpapi.MaxConnections),
+		api:      min(forAPI, httpapi.MaxConnections),
+		sidePort: min(forSidePort, httpapi.MaxConnections),
 		store:    min(all/4, maxStoreFiles),
 	}
 }

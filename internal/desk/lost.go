@@ -29,10 +29,22 @@ func (e *Entry) isLost() bool {
 	case !isUnchecked(record, e.losses) || e.outsideLosses:
 		return false
 	}
+	return e.mayHaveBeenFinal()
+}
 
-	// It was open at the loss, but may have become final just before. Or a lost change of keys has made it complete.
+// mayHaveBeenFinal reports whether a request may have become final in the blocks that a recovery has lost. The desk has
+// recorded no end for it, but may not have seen the last of those blocks. So the approvals decide: the request cannot have
+// been final unless it had enough of them.
+func (e *Entry) mayHaveBeenFinal() bool {
+	o := e.Opened
+	if o.IsSendable() || e.expiredApproved {
+		return true // it has all approvals
+	}
+
+	// An approval is void if its key may not sign for the account. The lost blocks may have had a change of keys that
+	// allowed it, and the request may then have been complete.
 	hasVoidApproval := slices.ContainsFunc(o.Approvals, func(a request.Approval) bool { return a.Void })
-	return o.IsSendable() || o.IsOpen() && hasVoidApproval || e.expiredApproved
+	return o.IsOpen() && hasVoidApproval
 }
 
 // hasLostItsEnd compares the mark of the end with a status that is neither final nor cancelled.

@@ -76,9 +76,10 @@ func (c *chase) check(now progress, before, after uint64) {
 	fetched := c.open.height - min(c.open.height, c.last.height)
 	gained := c.last.gap - min(c.last.gap, c.open.gap)
 
-	// With less, the chain grows more than half as fast as the validator fetches, and its return would take longer than
-	// its absence. A validator that has fetched nothing passes this test too.
-	needsNoAid := 2*gained >= fetched
+	// The gap shrinks by what the validator fetches, less what the chain grows. If it shrinks by at least half of what is
+	// fetched, it closes at least as fast as it has opened, so the validator's return takes no longer than its absence.
+	returnsSoon := 2*gained >= fetched
+	isStuck := fetched == 0 // waiting for its turns cannot help
 	aidHelps := (c.phase == firstAided && fetched > 0) || (c.phase == aided && gained > 0)
 
 	c.noteSpeeds(fetched, now.height+now.gap)
@@ -88,12 +89,13 @@ func (c *chase) check(now progress, before, after uint64) {
 
 	switch {
 	case !c.hasBaseline, c.phase == suspended && !c.isRetry(before, after):
+		// The phase stays: there is no earlier interval to compare with, or the next retry is not due.
 	case aidHelps:
 		c.phase = aided
 	case c.isAwaited():
 		c.phase, c.suspendedGap = suspended, c.open.gap
 		c.suspensions++
-	case needsNoAid:
+	case returnsSoon, isStuck:
 		c.phase = unaided
 	default:
 		c.phase = firstAided
