@@ -48,6 +48,29 @@ func TestTheREADMEApprovesAnInvoiceAndTheFirstExampleRunsTwice(t *testing.T) {
 	}
 }
 
+func TestTheDemoPrintsACommandThatTheChainRefusesAsAPaidInvoice(t *testing.T) {
+	t.Parallel()
+	d := startDemo(t, t.TempDir(), 1)
+	printed := regexp.MustCompile(` tx transfer .*`).FindString(d.summary)
+	if printed == "" {
+		t.Fatalf("the demo prints no transfer:\n%s", d.summary)
+	}
+
+	inREADME := strings.TrimPrefix(blockWith(t, "../README.md", "demo/euros.txt"), "bin/")
+	attempts := []string{"posnet" + printed, "posnet" + printed, inREADME}
+	var script string
+	for _, attempt := range attempts {
+		script += strings.TrimSpace(attempt) + ` || echo "exit code $?"` + "\n"
+	}
+	said := typedBeside(t, d, script+"cd demo && . ./env\n"+millsEuros)
+
+	refusal := regexp.MustCompile(`(?m)^posnet: the invoice "Steel sheets" .* was already paid .* 1250\.00 EURB.*\nexit code 1$`)
+	if got := len(refusal.FindAllString(said, -1)); got != len(attempts) {
+		t.Errorf("%d of %d attempts were refused as a paid invoice:\n%s", got, len(attempts), said)
+	}
+	clitest.Shows(t, said, "Mill has 87000\n") // 1250 - 380
+}
+
 func TestAVisitorApprovesTheInvoiceOfTheDemoInABrowser(t *testing.T) {
 	t.Parallel()
 	if testing.Short() {

@@ -176,6 +176,12 @@ Or open the request at the desk, choose "Approve with a key file", and pick %s.
 	}
 
 	fmt.Fprintf(d.out, `
+%s has paid %s's invoice %q. Try to pay it again, and the chain refuses:
+
+  %s
+`, paidInvoice.from, paidInvoice.to, paidInvoice.memo, s.payTwiceCommand(d.nodeFlag()...))
+
+	fmt.Fprintf(d.out, `
 desk      http://Ben:%s@%s
 explorer  %s
 API docs  %[3]s/api/v1/docs/

@@ -39,11 +39,16 @@ var (
 	approvers = []string{"Ann", "Ben", "Cleo"} // of Carrier
 )
 
-// payments are in euros.
-var payments = []struct{ from, to, amount, memo string }{
+// payment is in euros. Its memo is the payee's invoice.
+type payment struct{ from, to, amount, memo string }
+
+// paidInvoice is the payment that the visitor is invited to repeat.
+var paidInvoice = payment{"Acme", "Mill", "1250.00", "Steel sheets"}
+
+var payments = []payment{
 	{"Bank", "Acme", "20000.00", "Deposit"},
 	{"Bank", "Carrier", "50000.00", "Deposit"},
-	{"Acme", "Mill", "1250.00", "Steel sheets"},
+	paidInvoice,
 	{"Mill", "Carrier", "380.00", "Freight to Acme"},
 	{"Acme", "Carrier", "95.20", "Express delivery"},
 }
@@ -66,6 +71,9 @@ func (s *scene) play(ctx context.Context) error {
 		return err
 	}
 	s.euros = issued.Asset
+	if err := os.WriteFile(filepath.Join(s.dir, eurosFile), []byte(s.euros+"\n"), 0o600); err != nil {
+		return err
+	}
 	if _, err := s.run(ctx, "tx issue BOLT --decimals 0 --limit 5000 --once bolts --key-file mill.pem --wait"); err != nil {
 		return err
 	}
@@ -230,9 +238,20 @@ func (s *scene) tell(out io.Writer) {
 
 // approveCommand is what Ben types in the working directory. more are further flags.
 func (s *scene) approveCommand(more ...string) string {
-	at := func(name string) string { return terminal.Path(filepath.Join(s.dir, name)) }
 	return terminal.Command(append([]string{
-		os.Args[0], "tx", "approve", at(invoiceFile), "--for", "Carrier", "--key-file", at(keyFile("Ben")),
-		"--address-book", at(bookFile), "--wait",
+		os.Args[0], "tx", "approve", s.path(invoiceFile), "--for", "Carrier", "--key-file", s.path(keyFile("Ben")),
+		"--address-book", s.path(bookFile), "--wait",
 	}, more...)...)
 }
+
+// payTwiceCommand pays [paidInvoice] under a new name, which the chain refuses. more are further flags.
+func (s *scene) payTwiceCommand(more ...string) string {
+	p := paidInvoice
+	return terminal.Command(append([]string{
+		os.Args[0], "tx", "transfer", s.path(keyFile(p.to)), p.amount, "--asset", s.euros, "--memo", p.memo,
+		"--once", "second-try", "--key-file", s.path(keyFile(p.from)),
+	}, more...)...)
+}
+
+// path is that of a file of the scene, as an argument of a suggested command.
+func (s *scene) path(name string) string { return terminal.Path(filepath.Join(s.dir, name)) }

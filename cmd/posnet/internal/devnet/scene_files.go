@@ -19,6 +19,7 @@ const (
 	bookFile    = "book.csv"     // the address book, to which the visitor may add
 	namesFile   = "names.txt"    // the names for the explorer
 	invoiceFile = "invoice.json" // the payment that waits for Ben
+	eurosFile   = "euros.txt"    // the asset's ID, which differs between chains, for the README's commands
 )
 
 func keyFile(name string) string { return strings.ToLower(name) + ".pem" }
