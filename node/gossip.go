@@ -133,9 +133,9 @@ func (p *process) podOf(network *gossip.Network, validator chain.Address) string
 	}
 
 	pod, known := network.PodOf(validator)
-	dash := strings.LastIndex(p.cfg.PodName, "-")
-	if !known || dash < 0 || pod.NetworkUID != p.identity.Public.NetworkUID {
+	statefulSet, _, hasOrdinal := strings.CutLast(p.cfg.PodName, "-")
+	if !known || !hasOrdinal || pod.NetworkUID != p.identity.Public.NetworkUID {
 		return ""
 	}
-	return fmt.Sprintf("%s-%d", p.cfg.PodName[:dash], pod.Ordinal)
+	return fmt.Sprintf("%s-%d", statefulSet, pod.Ordinal)
 }

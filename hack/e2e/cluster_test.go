@@ -171,10 +171,10 @@ func (e *env) installAs(name, chart, image string, more ...string) error {
 	if name != release {
 		namespace = name
 	}
-	colon := strings.LastIndex(image, ":")
+	repository, tag, _ := strings.CutLast(image, ":")
 	args := []string{
 		"--kubeconfig", os.Getenv("POSNET_TEST_KUBECONFIG"), "upgrade", "--install", name, chart, "--namespace", namespace, "--create-namespace",
-		"--set", "image.repository=" + image[:colon], "--set", "image.tag=" + image[colon+1:], "--set", "pollInterval=3s",
+		"--set", "image.repository=" + repository, "--set", "image.tag=" + tag, "--set", "pollInterval=3s",
 		"--wait", "--timeout", patience.String(),
 	}
 	_, err := run(context.Background(), e.helm, append(args, more...)...)

@@ -77,8 +77,8 @@ func (e *env) configForImage(t *testing.T) (dir string) {
 	file := filepath.Join(dir, "config/default/kustomization.yaml")
 	text, err := os.ReadFile(file)
 	must(t, err)
-	colon := strings.LastIndex(e.image, ":")
-	image := "newName: " + e.image[:colon] + "\n  newTag: '" + e.image[colon+1:] + "'"
+	repository, tag, _ := strings.CutLast(e.image, ":")
+	image := "newName: " + repository + "\n  newTag: '" + tag + "'"
 	edited := strings.NewReplacer("newTag: dev", image, "- ../crd\n", "").Replace(string(text))
 	must(t, os.WriteFile(file, []byte(edited), 0o600))
 	return dir

@@ -15,16 +15,12 @@ func DealName(payroll string, index int) string { return fmt.Sprintf("%s#%d", pa
 
 // PayrollOf is the inverse of [DealName]. ok is false if no deal can have the name.
 func PayrollOf(name string) (payroll string, index int, ok bool) {
-	at := strings.LastIndexByte(name, '#')
-	if at <= 0 {
+	payroll, digits, _ := strings.CutLast(name, "#")
+	number, err := strconv.Atoi(digits)
+	if payroll == "" || err != nil || number < 1 || DealName(payroll, number-1) != name {
 		return "", 0, false
 	}
-
-	number, err := strconv.Atoi(name[at+1:])
-	if err != nil || number < 1 || DealName(name[:at], number-1) != name {
-		return "", 0, false
-	}
-	return name[:at], number - 1, true
+	return payroll, number - 1, true
 }
 
 // byteOrderMark begins the first line of some text files.

@@ -41,10 +41,10 @@ func SplitLink(link string) (desk string, id chain.Hash, err error) {
 
 // cutID removes a [PagePath] from the end of a link or a path.
 func cutID(link string) (before string, id chain.Hash, ok bool) {
-	at := strings.LastIndex(link, pagesPath)
-	if at < 0 {
+	before, text, found := strings.CutLast(link, pagesPath)
+	if !found {
 		return "", id, false
 	}
-	err := id.UnmarshalText([]byte(link[at+len(pagesPath):]))
-	return link[:at], id, err == nil
+	err := id.UnmarshalText([]byte(text))
+	return before, id, err == nil
 }

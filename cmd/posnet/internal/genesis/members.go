@@ -117,24 +117,24 @@ func readIdentities(path string) ([]invitation.Identity, error) {
 // cutAmount reads PATH=POS, where the path may contain = too. Without an amount, units is 0 and given is false.
 func cutAmount(arg string) (path string, units uint64, given bool, err error) {
 	whole, err := cli.ExpandHome(arg)
-	last := strings.LastIndex(arg, "=")
-	if err != nil || last < 0 {
+	before, amount, hasAmount := strings.CutLast(arg, "=")
+	if err != nil || !hasAmount {
 		return whole, 0, false, err
 	}
 
-	units, err = chain.ParsePOS(arg[last+1:])
+	units, err = chain.ParsePOS(amount)
 	if err != nil {
 		if _, statErr := os.Stat(whole); statErr == nil {
 			return whole, 0, false, nil
 		}
-		_, notFile := os.Stat(arg[:last])
-		_, notAddress := chain.ParseAddress(arg[:last])
+		_, notFile := os.Stat(before)
+		_, notAddress := chain.ParseAddress(before)
 		if notFile != nil && notAddress != nil { // err quotes the end of what may be a secret
 			return "", 0, true, errors.New("what follows the last = is not an amount in POS, such as 100 or 0.5")
 		}
 		return "", 0, true, err
 	}
 
-	path, err = cli.ExpandHome(arg[:last])
+	path, err = cli.ExpandHome(before)
 	return path, units, true, err
 }

@@ -25,12 +25,12 @@ func parseMetrics(text string) (Metrics, error) {
 			continue
 		}
 
-		space := strings.LastIndexByte(line, ' ') // a label may have spaces
-		value, err := strconv.ParseFloat(line[space+1:], 64)
-		if space < 0 || err != nil {
+		series, number, _ := strings.CutLast(line, " ") // a label may have spaces
+		value, err := strconv.ParseFloat(number, 64)
+		if err != nil {
 			return nil, fmt.Errorf("%q is no metric", line)
 		}
-		name, labels, _ := strings.Cut(strings.TrimSuffix(line[:space], "}"), "{")
+		name, labels, _ := strings.Cut(strings.TrimSuffix(series, "}"), "{")
 		all = append(all, metric{name, labels, value})
 	}
 	return all, nil

@@ -40,9 +40,9 @@ func (id ID) Alive() bool {
 
 // parseStat reads the state and the start time of /proc/PID/stat. The name in it may hold anything, spaces and brackets too.
 func parseStat(stat string) (state string, start uint64, err error) {
-	end := strings.LastIndexByte(stat, ')')
-	fields := strings.Fields(stat[end+1:])
-	if end < 0 || len(fields) < 20 {
+	_, afterName, _ := strings.CutLast(stat, ")")
+	fields := strings.Fields(afterName)
+	if len(fields) < 20 {
 		return "", 0, fmt.Errorf("the kernel's process record %q is not in the known form", stat)
 	}
 	start, err = strconv.ParseUint(fields[19], 10, 64)
