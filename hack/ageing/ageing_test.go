@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"github.com/posnet/posnet/hack/testing/process"
-	"github.com/posnet/posnet/node/ledger/books"
+	"github.com/posnet/posnet/node/ledger/reference"
 )
 
 const years = 10
@@ -56,7 +56,7 @@ func TestAChainOfTenYearsIsProvenRestoredAndAudited(t *testing.T) {
 func (w *world) playYear(year int) closing {
 	turn := w.owners[(year-1)%len(w.owners)]
 	w.use(w.owners[year%len(w.owners)].node)
-	start := w.books.Height
+	start := w.reference.Height
 	if year > 1 {
 		w.restartNodes()
 		w.replaceBackupKey()
@@ -64,7 +64,7 @@ func (w *world) playYear(year int) closing {
 	}
 
 	w.trade(year)
-	for w.books.Height < start+keptBlocks+1 {
+	for w.reference.Height < start+keptBlocks+1 {
 		w.payOneBlock()
 	}
 	w.finishHandover()
@@ -127,15 +127,15 @@ func (w *world) checkNothingOriginal() error {
 		}
 	}
 	for _, v := range w.net.Genesis.Validators {
-		if w.books.Members[v.Address] {
+		if w.reference.Members[v.Address] {
 			return fmt.Errorf("%s is still a validator", v.Address)
 		}
 	}
 
 	for _, a := range w.net.Genesis.Accounts {
-		keys, isChanged := w.books.Keys[a.Address]
+		keys, isChanged := w.reference.Keys[a.Address]
 		ownKeySigns := !isChanged || slices.Contains(keys.Keys, a.Address)
-		euros := w.books.Holdings[books.Holder{Account: a.Address, Asset: w.euro.ID}].Amount
+		euros := w.reference.Holdings[reference.Holder{Account: a.Address, Asset: w.euro.ID}].Amount
 		if ownKeySigns && (w.posOf(a.Address) != posAmounts{} || !euros.IsZero()) {
 			return fmt.Errorf("the original key of %s can still pay", a.Address)
 		}

@@ -11,7 +11,7 @@ import (
 
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
-	"github.com/posnet/posnet/node/ledger/books"
+	"github.com/posnet/posnet/node/ledger/reference"
 )
 
 const euroDecimals = 2
@@ -29,13 +29,13 @@ type closing struct {
 // closeBooks ends the year, and pays in the first block of the next. It compares the statements of an account.
 func (w *world) closeBooks(a *account) closing {
 	c := closing{
-		instant: time.UnixMilli(int64(w.books.Time) + 1).UTC().Format(time.RFC3339Nano),
-		height:  w.books.Height, want: w.referenceRows(),
+		instant: time.UnixMilli(int64(w.reference.Time) + 1).UTC().Format(time.RFC3339Nano),
+		height:  w.reference.Height, want: w.referenceRows(),
 	}
-	lastBlock := time.UnixMilli(int64(w.books.Time)).UTC().Format(time.RFC3339Nano) // the node may lack the blocks before it
+	lastBlock := time.UnixMilli(int64(w.reference.Time)).UTC().Format(time.RFC3339Nano) // the node may lack the blocks before it
 	balances := map[string]uint64{
 		api.AssetPOS:    w.posOf(a.address).balance,
-		w.euro.String(): w.books.Holdings[books.Holder{Account: a.address, Asset: w.euro.ID}].Amount.Uint64(),
+		w.euro.String(): w.reference.Holdings[reference.Holder{Account: a.address, Asset: w.euro.ID}].Amount.Uint64(),
 	}
 	w.send(w.issuer, "transfer", a.address.String(), "500", "--asset", w.euro.String())
 
@@ -92,17 +92,17 @@ func (p posAmounts) cells() string {
 
 // posOf returns what an account has by the reference ledger.
 func (w *world) posOf(address chain.Address) (p posAmounts) {
-	if a := w.books.Accounts[address]; a != nil {
+	if a := w.reference.Accounts[address]; a != nil {
 		p.balance = a.Balance.Uint64()
 	}
-	two64 := books.N(1 << 32).Times(books.N(1 << 32))
-	for name, bond := range w.books.Bonds {
+	two64 := reference.N(1 << 32).Times(reference.N(1 << 32))
+	for name, bond := range w.reference.Bonds {
 		if name.Staker == address {
-			p.bonded += w.books.BondValue(address, name.Validator).Uint64()
-			p.earned += bond.Shares.Times(w.books.Validators[name.Validator].Earned.Minus(bond.Seen)).Over(two64).Uint64()
+			p.bonded += w.reference.BondValue(address, name.Validator).Uint64()
+			p.earned += bond.Shares.Times(w.reference.Validators[name.Validator].Earned.Minus(bond.Seen)).Over(two64).Uint64()
 		}
 	}
-	for _, entry := range w.books.Queue[w.books.First:] {
+	for _, entry := range w.reference.Queue[w.reference.First:] {
 		if entry.Staker == address {
 			p.unbonding += entry.Amount.Uint64()
 		}
@@ -113,7 +113,7 @@ func (w *world) posOf(address chain.Address) (p posAmounts) {
 // referenceRows returns the sorted rows of a list of the reference ledger's present state.
 func (w *world) referenceRows() (rows []string) {
 	var total posAmounts
-	for address := range w.books.Accounts {
+	for address := range w.reference.Accounts {
 		p := w.posOf(address)
 		if p != (posAmounts{}) {
 			rows = append(rows, fmt.Sprintf("account,%s,POS,%s,", address, p.cells()))
@@ -122,7 +122,7 @@ func (w *world) referenceRows() (rows []string) {
 	}
 
 	var euros uint64
-	for holder, holding := range w.books.Holdings {
+	for holder, holding := range w.reference.Holdings {
 		amount := chain.FormatAmountFixed(holding.Amount.Uint64(), euroDecimals)
 		switch {
 		case holder.Account == w.issuer.address:
@@ -136,7 +136,7 @@ func (w *world) referenceRows() (rows []string) {
 	rows = append(rows,
 		fmt.Sprintf("total,,%s,%s,,,,", w.euro, chain.FormatAmountFixed(euros, euroDecimals)),
 		fmt.Sprintf("total,,POS,%s,", total.cells()),
-		fmt.Sprintf("supply,,POS,%s,,,,", formatPOS(w.books.Supply.Uint64())),
+		fmt.Sprintf("supply,,POS,%s,,,,", formatPOS(w.reference.Supply.Uint64())),
 	)
 	slices.Sort(rows)
 	return rows

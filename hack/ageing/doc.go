@@ -11,7 +11,7 @@
 //
 // In the end no original key can sign, and no original volume exists. Retired backup keys stay in a safe, as the manual
 // advises. The test then notarises, verifies a balance at each node, checks the first year's proof, and restores with
-// the newest key alone. It compares all ten closing lists with package node/ledger/books, which has replayed each block.
+// the newest key alone. It compares all ten closing lists with package node/ledger/reference, which has replayed each block.
 // With the keys in the safe, it computes the first and the last list again from the genesis.
 //
 // Only transactions make blocks, so a slow machine neither prunes nor closes at another point.

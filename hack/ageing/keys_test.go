@@ -10,7 +10,7 @@ import (
 
 	"github.com/posnet/posnet/hack/testing/process"
 	"github.com/posnet/posnet/node/chain"
-	"github.com/posnet/posnet/node/ledger/books"
+	"github.com/posnet/posnet/node/ledger/reference"
 )
 
 // replaceKey gives an account a new key, and deletes the old one.
@@ -21,7 +21,7 @@ func (w *world) replaceKey(a *account) {
 	change := w.newPath("change")
 	w.tx(append([]string{"keys", a.keyFile, "--out", change}, old.signs()...)...)
 	w.send(a, "approve", change)
-	if got := w.books.Keys[a.address].Keys; !slices.Equal(got, []chain.Address{next.address}) {
+	if got := w.reference.Keys[a.address].Keys; !slices.Equal(got, []chain.Address{next.address}) {
 		w.t.Fatalf("%s has the keys %v", a.address, got)
 	}
 	must(w.t, os.Remove(old.keyFile))
@@ -66,8 +66,8 @@ func (w *world) join() *process.Node {
 		w.awaitTip(peer)
 	}
 
-	trust := []string{"--trust-height", fmt.Sprint(w.books.Height), "--trust-hash", w.tip.String()}
-	n := w.net.Add(fmt.Sprint("joined-at-", w.books.Height), slices.Concat(nodeFlags, trust)...)
+	trust := []string{"--trust-height", fmt.Sprint(w.reference.Height), "--trust-hash", w.tip.String()}
+	n := w.net.Add(fmt.Sprint("joined-at-", w.reference.Height), slices.Concat(nodeFlags, trust)...)
 	n.AddPeers(peers...)
 	w.net.Start(n)
 	w.awaitTip(n)
@@ -77,8 +77,8 @@ func (w *world) join() *process.Node {
 // awaitSet makes blocks until the acting set has a validator, or lacks it.
 func (w *world) awaitSet(validator chain.Address, isMember bool) {
 	w.payUntil(fmt.Sprintf("the membership of %s is %t", validator, isMember), func() bool {
-		latest := w.books.Sets[len(w.books.Sets)-1]
-		return w.books.Members[validator] == isMember && latest.From <= w.books.Height
+		latest := w.reference.Sets[len(w.reference.Sets)-1]
+		return w.reference.Members[validator] == isMember && latest.From <= w.reference.Height
 	})
 }
 
@@ -98,7 +98,7 @@ type handover struct{ from, to *account }
 func (w *world) exchange(o *owner) {
 	h := &handover{from: o.treasury, to: w.newAccount()}
 	heir := h.to.address.String()
-	euros := w.books.Holdings[books.Holder{Account: h.from.address, Asset: w.euro.ID}].Amount.Uint64()
+	euros := w.reference.Holdings[reference.Holder{Account: h.from.address, Asset: w.euro.ID}].Amount.Uint64()
 	w.send(h.from, "transfer", heir, chain.FormatAmount(euros, euroDecimals), "--asset", w.euro.String())
 	w.send(h.from, "transfer", heir, formatPOS(w.posOf(h.from.address).balance/2), "--asset", "POS")
 

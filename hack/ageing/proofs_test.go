@@ -9,7 +9,7 @@ import (
 
 	"github.com/posnet/posnet/hack/testing/process"
 	"github.com/posnet/posnet/node/httpapi/api"
-	"github.com/posnet/posnet/node/ledger/books"
+	"github.com/posnet/posnet/node/ledger/reference"
 )
 
 // notarise makes a file with a name, and a proof of it that verifies.
@@ -30,8 +30,8 @@ func (w *world) verifyProof(name string) error {
 
 // verifyBalance lets each node prove the euros of an owner.
 func (w *world) verifyBalance() error {
-	holder := books.Holder{Account: w.owners[0].treasury.address, Asset: w.euro.ID}
-	want := api.SignedUnits(w.books.Holdings[holder].Amount.Uint64())
+	holder := reference.Holder{Account: w.owners[0].treasury.address, Asset: w.euro.ID}
+	want := api.SignedUnits(w.reference.Holdings[holder].Amount.Uint64())
 
 	for _, n := range w.net.Nodes {
 		w.awaitTip(n)
@@ -55,7 +55,7 @@ func (w *world) backUp() {
 	w.t.Helper()
 	_, err := w.ask(w.node, "archive", "write", w.path("archive"), "--genesis-hash", w.genesis, "--recipient", w.recipient, "--once")
 	must(w.t, err)
-	w.backedUp = w.books.Height
+	w.backedUp = w.reference.Height
 }
 
 // restore starts a node from the backup, the genesis hash and the newest key. It must have the chain's last block.
@@ -72,7 +72,7 @@ func (w *world) restore() error {
 	w.net.Nodes = append(w.net.Nodes, n)
 	w.net.Start(n)
 	w.awaitTip(n)
-	block, err := n.Client.Block(w.t.Context(), fmt.Sprint(w.books.Height))
+	block, err := n.Client.Block(w.t.Context(), fmt.Sprint(w.reference.Height))
 	if err == nil && block.Hash != w.tip {
 		return fmt.Errorf("the restored node has the block %s, and the chain has %s", block.Hash, w.tip)
 	}

@@ -17,7 +17,7 @@ import (
 	"github.com/posnet/posnet/hack/testing/require"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/keys"
-	"github.com/posnet/posnet/node/ledger/books"
+	"github.com/posnet/posnet/node/ledger/reference"
 )
 
 var must = require.NoError
@@ -39,11 +39,11 @@ type world struct {
 	dir     string
 	files   int // how many names [world.newPath] has made
 
-	net     *process.Network
-	genesis string        // its hash
-	node    *process.Node // which commands ask; it is not replaced this year
-	books   *books.ReferenceLedger
-	tip     chain.Hash // of the last block in books
+	net       *process.Network
+	genesis   string        // its hash
+	node      *process.Node // which commands ask; it is not replaced this year
+	reference *reference.Ledger
+	tip       chain.Hash // of the last block in reference
 
 	owners        []*owner
 	handover      *handover // nil unless the stake of an owner that has left is on its way back
@@ -89,7 +89,7 @@ func newWorld(t *testing.T, program string) *world {
 	for _, n := range w.net.Nodes {
 		w.use(n)
 	}
-	w.payUntil("the chain has protocol version 4", func() bool { return w.books.Version >= chain.Version4 })
+	w.payUntil("the chain has protocol version 4", func() bool { return w.reference.Version >= chain.Version4 })
 	var issued struct{ Asset string }
 	must(t, json.Unmarshal([]byte(w.send(w.issuer, "issue", "EURO", "-o", "json")), &issued))
 	euro, err := chain.ParseAssetName(issued.Asset)
@@ -119,7 +119,7 @@ func (w *world) completeGenesis() {
 	must(w.t, err)
 	must(w.t, os.WriteFile(w.path("genesis.json"), file, 0o600))
 	w.genesis = g.Hash().String()
-	w.books, err = books.Open(g)
+	w.reference, err = reference.Open(g)
 	must(w.t, err)
 }
 
@@ -154,9 +154,9 @@ func (w *world) use(n *process.Node) {
 // awaitTip waits until a node has the blocks of the reference ledger.
 func (w *world) awaitTip(n *process.Node) {
 	w.t.Helper()
-	w.net.Until(process.Patience, fmt.Sprintf("%s has block %d", n.Name, w.books.Height), func(ctx context.Context) error {
+	w.net.Until(process.Patience, fmt.Sprintf("%s has block %d", n.Name, w.reference.Height), func(ctx context.Context) error {
 		status, err := n.Client.Status(ctx)
-		if err == nil && status.Height < w.books.Height {
+		if err == nil && status.Height < w.reference.Height {
 			return fmt.Errorf("its height is %d", status.Height)
 		}
 		return err
@@ -211,13 +211,13 @@ func (w *world) payOneBlock() {
 	defer cancel()
 
 	tx := chain.Tx{
-		Kind: chain.TxTransfer, From: w.customer.address, To: w.issuer.address, Amount: w.books.Height + 1,
-		Nonce: w.books.Accounts[w.customer.address].Nonce + 1, Fee: w.books.Next.MinFee,
+		Kind: chain.TxTransfer, From: w.customer.address, To: w.issuer.address, Amount: w.reference.Height + 1,
+		Nonce: w.reference.Accounts[w.customer.address].Nonce + 1, Fee: w.reference.Next.MinFee,
 	}
 	outcome, err := w.node.Client.Settle(ctx, chain.SignTx(w.net.Genesis.Hash(), &tx, w.customer.key.Sign))
 	must(w.t, err)
 	w.follow()
-	if w.books.Accounts[tx.From].Nonce != tx.Nonce {
+	if w.reference.Accounts[tx.From].Nonce != tx.Nonce {
 		w.t.Fatalf("the customer's payment is not on the chain: %+v", outcome)
 	}
 }
@@ -230,7 +230,7 @@ func (w *world) payUntil(what string, holds func() bool) {
 			return nil
 		}
 		w.payOneBlock()
-		return fmt.Errorf("not with block %d", w.books.Height)
+		return fmt.Errorf("not with block %d", w.reference.Height)
 	})
 }
 
@@ -243,16 +243,16 @@ func (w *world) follow() {
 	// The status may lag behind a block that a client was told of, and an account does not.
 	seen, err := w.node.Client.Account(ctx, w.customer.address, false)
 	must(w.t, err)
-	for w.books.Height < seen.Height {
-		raw, err := w.node.Client.RawBlock(ctx, w.books.Height+1, process.Patience/10)
+	for w.reference.Height < seen.Height {
+		raw, err := w.node.Client.RawBlock(ctx, w.reference.Height+1, process.Patience/10)
 		must(w.t, err)
 		block, err := chain.DecodeBlock(raw, chain.MaxBlockBytes)
 		must(w.t, err)
-		must(w.t, w.books.Add(block))
+		must(w.t, w.reference.Add(block))
 		w.tip = block.Header.Hash()
 	}
 
-	if w.books.Height >= w.backedUp+backupLag {
+	if w.reference.Height >= w.backedUp+backupLag {
 		w.backUp()
 	}
 }

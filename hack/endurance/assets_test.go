@@ -10,7 +10,7 @@ import (
 	"sync"
 
 	"github.com/posnet/posnet/node/chain"
-	"github.com/posnet/posnet/node/ledger/books"
+	"github.com/posnet/posnet/node/ledger/reference"
 )
 
 const (
@@ -24,7 +24,7 @@ const (
 func issue(a *actor, control chain.Control, holders ...account) chain.AssetName {
 	terms := chain.Issue{Name: "EURB", Decimals: 2, Limit: chain.MaxSupply, Control: control}
 	send(a, bank, chain.Tx{Kind: chain.TxIssue, Payload: chain.IssuePayload(terms)})
-	newest := fromBooks(a, func(b *books.ReferenceLedger) chain.AssetID {
+	newest := fromReference(a, func(b *reference.Ledger) chain.AssetID {
 		return slices.Max(slices.Collect(maps.Keys(b.Assets))) // only one actor issues at a time
 	})
 

@@ -9,19 +9,19 @@ import (
 
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
-	"github.com/posnet/posnet/node/ledger/books"
+	"github.com/posnet/posnet/node/ledger/reference"
 )
 
-// audit brings the chain to rest, and compares the nodes and the journal with the books.
+// audit brings the chain to rest, and compares the nodes and the journal with the reference.
 func audit(a *actor) {
 	awaitPruning(a)
 	rest(a)
 
 	tip := a.replay.tip()
-	if root := fromBooks(a, stateRoot); root != tip.State {
-		a.fatalf("block %d has the state root %s, and %s by the books", tip.Height, tip.State, root)
+	if root := fromReference(a, stateRoot); root != tip.State {
+		a.fatalf("block %d has the state root %s, and %s by the reference", tip.Height, tip.State, root)
 	}
-	want := fromBooks(a, balancesOfBooks)
+	want := fromReference(a, balancesOfReference)
 	for _, n := range a.all() {
 		auditNode(a, n, tip, want)
 	}
@@ -98,7 +98,7 @@ func isKnown(kind chain.TxKind) bool {
 // leaf is the hashes of a key and its value in the state tree of docs/protocol.md.
 type leaf struct{ path, value chain.Hash }
 
-func stateRoot(b *books.ReferenceLedger) chain.Hash {
+func stateRoot(b *reference.Ledger) chain.Hash {
 	var leaves []leaf
 	for key, value := range b.State() {
 		leaves = append(leaves, leaf{chain.Sum([]byte(key)), chain.Sum(value)})

@@ -9,13 +9,13 @@ import (
 
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
-	"github.com/posnet/posnet/node/ledger/books"
+	"github.com/posnet/posnet/node/ledger/reference"
 )
 
 // balances are amounts by account and asset. That of an issuer is negative, as in the API. None is 0.
-type balances map[books.Holder]int64
+type balances map[reference.Holder]int64
 
-func (b balances) add(holder books.Holder, amount int64) {
+func (b balances) add(holder reference.Holder, amount int64) {
 	b[holder] += amount
 	if b[holder] == 0 {
 		delete(b, holder)
@@ -27,23 +27,23 @@ func (b balances) compare(want balances) error {
 	for _, side := range []balances{b, want} {
 		for h := range side {
 			if b[h] != want[h] {
-				return fmt.Errorf("%s has %d of asset %s, and %d by the books", h.Account, b[h], h.Asset, want[h])
+				return fmt.Errorf("%s has %d of asset %s, and %d by the reference", h.Account, b[h], h.Asset, want[h])
 			}
 		}
 	}
 	return nil
 }
 
-func holderOf(a *actor, account chain.Address, asset string) books.Holder {
+func holderOf(a *actor, account chain.Address, asset string) reference.Holder {
 	name, err := chain.ParseAssetName(asset)
 	a.must(err)
-	return books.Holder{Account: account, Asset: name.ID}
+	return reference.Holder{Account: account, Asset: name.ID}
 }
 
-func balancesOfBooks(b *books.ReferenceLedger) balances {
+func balancesOfReference(b *reference.Ledger) balances {
 	all := balances{}
 	for address, account := range b.Accounts {
-		all.add(books.Holder{Account: address}, int64(account.Balance.Uint64()))
+		all.add(reference.Holder{Account: address}, int64(account.Balance.Uint64()))
 	}
 	for holder, holding := range b.Holdings {
 		amount := int64(holding.Amount.Uint64())
@@ -81,7 +81,7 @@ type entrySums struct {
 	sums balances
 }
 
-func (e *entrySums) add(holder books.Holder, amount int64) {
+func (e *entrySums) add(holder reference.Holder, amount int64) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	e.sums.add(holder, amount)

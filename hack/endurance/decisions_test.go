@@ -6,7 +6,7 @@ import (
 	"fmt"
 
 	"github.com/posnet/posnet/node/chain"
-	"github.com/posnet/posnet/node/ledger/books"
+	"github.com/posnet/posnet/node/ledger/reference"
 )
 
 // decider is who makes a decision.
@@ -36,13 +36,13 @@ func decideParams(a *actor, by decider, change func(*chain.Params)) {
 	a.deciding.Lock()
 	defer a.deciding.Unlock()
 
-	latest := func(b *books.ReferenceLedger) chain.Params { return b.Next }
-	present := fromBooks(a, latest)
+	latest := func(b *reference.Ledger) chain.Params { return b.Next }
+	present := fromReference(a, latest)
 	wanted := present
 	change(&wanted)
 	decide(a, by, chain.Tx{Payload: chain.ParamsPayload(&present, &wanted)})
 
-	if got := fromBooks(a, latest); got != wanted {
+	if got := fromReference(a, latest); got != wanted {
 		a.fatalf("after a decision %s the parameters are %+v, want %+v", by, got, wanted)
 	}
 	a.journal.count("decided: parameters " + string(by))
@@ -53,7 +53,7 @@ func decideBarred(a *actor, by decider, validator chain.Address, barred bool) {
 	defer a.deciding.Unlock()
 
 	decide(a, by, chain.Tx{To: validator, Payload: chain.BarredPayload(barred)})
-	if fromBooks(a, func(b *books.ReferenceLedger) bool { return b.Validators[validator].Suspended }) != barred {
+	if fromReference(a, func(b *reference.Ledger) bool { return b.Validators[validator].Suspended }) != barred {
 		a.fatalf("the decision barred=%v %s has no effect", barred, by)
 	}
 	a.journal.count(fmt.Sprintf("decided: barred=%v %s", barred, by))
@@ -101,7 +101,7 @@ func register(a *actor, owner account) {
 		p.Staking.Unbonding = 1000 // in a long run, stake returns after evidenceMaxAge blocks
 	})
 	send(a, staker, transfer(owner, chain.UnitsPerPOS))
-	awaitBooks(a, "the newcomer has registered", func(b *books.ReferenceLedger) bool {
+	awaitReference(a, "the newcomer has registered", func(b *reference.Ledger) bool {
 		return b.Validators[owner.address] != nil
 	})
 	decideBarred(a, byAuthority, owner.address, false)
@@ -113,7 +113,7 @@ func enterAndLeave(a *actor) {
 	owner := a.newcomer.owner(a)
 	validator := owner.address
 	awaitMember := func(wanted bool) {
-		awaitBooks(a, fmt.Sprint("the newcomer's membership is ", wanted), func(b *books.ReferenceLedger) bool {
+		awaitReference(a, fmt.Sprint("the newcomer's membership is ", wanted), func(b *reference.Ledger) bool {
 			_, votes := b.SetOf(b.Height).Index(validator)
 			return votes == wanted && b.Members[validator] == wanted
 		})

@@ -16,7 +16,7 @@
 //   - Outcomes. Each transaction is final exactly once, at the height that its sender was told. Otherwise the sender
 //     was told an expected reason, and the chain does not have it. Another node may still hold a refused transaction,
 //     so the sender cancels its ticket, as docs/client-rules.md advises. The chain has no transaction without a sender in the test.
-//   - Books. Package node/ledger/books replays every block. The state root and all balances of every node, and the
+//   - Reference. Package node/ledger/reference replays every block. The state root and all balances of every node, and the
 //     entries that a reader has followed through the faults, must agree with it.
 //   - Coverage. Each kind of transaction and decision has become final, each kind of conflict has occurred, and the
 //     nodes have pruned.

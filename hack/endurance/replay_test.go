@@ -12,16 +12,16 @@ import (
 	"github.com/posnet/posnet/client"
 	"github.com/posnet/posnet/node/chain"
 	nodeclient "github.com/posnet/posnet/node/httpapi/client"
-	"github.com/posnet/posnet/node/ledger/books"
+	"github.com/posnet/posnet/node/ledger/reference"
 	"github.com/posnet/posnet/node/settlement"
 )
 
 // replay is the chain according to the reference ledger.
 type replay struct {
-	mu     sync.Mutex
-	books  *books.ReferenceLedger
-	header chain.Header              // of the last block
-	final  map[string]client.Receipt // by name, which is a transaction's memo
+	mu        sync.Mutex
+	reference *reference.Ledger
+	header    chain.Header              // of the last block
+	final     map[string]client.Receipt // by name, which is a transaction's memo
 }
 
 // replayBlocks adds each block as it becomes final. Of the two nodes that it asks, one is up while the chain grows.
@@ -53,7 +53,7 @@ func (r *replay) add(block *chain.Block, j *journal) error {
 	if len(block.Evidence) > 0 {
 		return fmt.Errorf("block %d has evidence against a validator", height)
 	}
-	if err := r.books.Add(block); err != nil {
+	if err := r.reference.Add(block); err != nil {
 		return err
 	}
 	r.header = block.Header
@@ -104,15 +104,15 @@ func (r *replay) receipts() map[string]client.Receipt {
 	return maps.Clone(r.final)
 }
 
-// fromBooks reads the books when they include the actor's transactions. Its later ones follow what it has read.
-func fromBooks[T any](a *actor, read func(*books.ReferenceLedger) T) T {
+// fromReference reads the reference when it includes the actor's transactions. Its later ones follow what it has read.
+func fromReference[T any](a *actor, read func(*reference.Ledger) T) T {
 	a.awaitBlocks(0)
 	a.replay.mu.Lock()
 	defer a.replay.mu.Unlock()
-	a.height = a.replay.books.Height
-	return read(a.replay.books)
+	a.height = a.replay.reference.Height
+	return read(a.replay.reference)
 }
 
-func awaitBooks(a *actor, what string, holds func(*books.ReferenceLedger) bool) {
-	a.await(what, func() bool { return fromBooks(a, holds) })
+func awaitReference(a *actor, what string, holds func(*reference.Ledger) bool) {
+	a.await(what, func() bool { return fromReference(a, holds) })
 }

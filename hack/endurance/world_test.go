@@ -12,7 +12,7 @@ import (
 	"github.com/posnet/posnet/client"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/keys"
-	"github.com/posnet/posnet/node/ledger/books"
+	"github.com/posnet/posnet/node/ledger/reference"
 )
 
 // account is a key pair of the test.
@@ -65,12 +65,12 @@ func newWorld(t *testing.T, program string, seed uint64) *world {
 	w.journal = newJournal()
 	w.ctx, w.fail = context.WithCancelCause(t.Context())
 
-	ledger, err := books.Open(w.Genesis)
+	ledger, err := reference.Open(w.Genesis)
 	if err != nil {
 		t.Fatal(err)
 	}
-	w.replay = &replay{books: ledger, final: map[string]client.Receipt{}}
-	w.entries.sums = balancesOfBooks(ledger)
+	w.replay = &replay{reference: ledger, final: map[string]client.Receipt{}}
+	w.entries.sums = balancesOfReference(ledger)
 	return w
 }
 

@@ -7,7 +7,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/posnet/posnet/node/chain"
-	"github.com/posnet/posnet/node/ledger/books"
+	"github.com/posnet/posnet/node/ledger/reference"
 )
 
 // unusable is an address that no private key has: a point of small order.
@@ -71,17 +71,17 @@ func (h *history) anyAddress(label string, not chain.Address) chain.Address {
 
 // anyAsset is most often one that exists.
 func (h *history) anyAsset() chain.AssetID {
-	if len(h.books.Assets) == 0 || h.rarely("no asset", 40) {
+	if len(h.reference.Assets) == 0 || h.rarely("no asset", 40) {
 		return oneOf(h, "asset", chain.POS, chain.AssetAt(h.system.Height+1, 0), 7)
 	}
-	return oneOf(h, "asset", slices.Sorted(maps.Keys(h.books.Assets))...)
+	return oneOf(h, "asset", slices.Sorted(maps.Keys(h.reference.Assets))...)
 }
 
 // anyAmount is most often one that an account can give.
 func (h *history) anyAmount(from chain.Address, id chain.AssetID) uint64 {
 	has := h.account(from).Balance
-	if asset, ok := h.books.Assets[id]; ok {
-		has = h.books.HoldingOf(from, id).Amount.Uint64()
+	if asset, ok := h.reference.Assets[id]; ok {
+		has = h.reference.HoldingOf(from, id).Amount.Uint64()
 		if asset.Issuer == from {
 			has = asset.Limit.Uint64() - has
 		}
@@ -95,7 +95,7 @@ func (h *history) someParts() (parts []chain.Part) {
 		if !h.rarely("POS", 4) {
 			p.Asset = h.anyAsset()
 		}
-		if asset, ok := h.books.Assets[p.Asset]; ok && h.books.HoldingOf(p.From, p.Asset).Amount.IsZero() && !h.rarely("empty", 10) {
+		if asset, ok := h.reference.Assets[p.Asset]; ok && h.reference.HoldingOf(p.From, p.Asset).Amount.IsZero() && !h.rarely("empty", 10) {
 			p.From = asset.Issuer
 		}
 		p.To = h.anyAddress("receiver", p.From)
@@ -127,7 +127,7 @@ func (h *history) someKeysChange() (account chain.Address, payload []byte) {
 // someControl makes a freeze or a take.
 func (h *history) someControl(tx *chain.Tx) {
 	id := h.anyAsset()
-	if asset, ok := h.books.Assets[id]; ok && !h.rarely("not the issuer", 10) {
+	if asset, ok := h.reference.Assets[id]; ok && !h.rarely("not the issuer", 10) {
 		tx.From = asset.Issuer
 	}
 	tx.To = h.anyAddress("holder", tx.From)
@@ -181,16 +181,16 @@ func (h *history) withSigners(tx chain.Tx, signers []chain.Signer, plain bool) *
 		}
 	}
 	if tx.Kind != chain.TxEnter {
-		signed.Tx.Fee = h.books.Next.MinFee * signed.Weight()
+		signed.Tx.Fee = h.reference.Next.MinFee * signed.Weight()
 	}
 	return signed
 }
 
 // holdersOf lists what an account has of POS and of each asset.
-func (h *history) holdersOf(account chain.Address) []books.Holder {
-	all := []books.Holder{{Account: account}}
-	for _, id := range slices.Sorted(maps.Keys(h.books.Assets)) {
-		all = append(all, books.Holder{Account: account, Asset: id})
+func (h *history) holdersOf(account chain.Address) []reference.Holder {
+	all := []reference.Holder{{Account: account}}
+	for _, id := range slices.Sorted(maps.Keys(h.reference.Assets)) {
+		all = append(all, reference.Holder{Account: account, Asset: id})
 	}
 	return all
 }

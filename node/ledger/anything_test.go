@@ -14,7 +14,7 @@ func (h *history) anybody(as string) person {
 // anything is a transaction for a block, most often one that applies.
 func (h *history) anything(b *chain.Block) chain.Tx {
 	from, to := h.anybody("from"), h.anybody("to").address()
-	tx := chain.Tx{From: from.address(), To: to, Fee: h.books.Params.MinFee, Nonce: h.nextNonce(b, from.address())}
+	tx := chain.Tx{From: from.address(), To: to, Fee: h.reference.Params.MinFee, Nonce: h.nextNonce(b, from.address())}
 	balance := h.account(tx.From).Balance
 	amount := func(label string) uint64 {
 		return rapid.OneOf(rapid.Uint64Range(1, 10), rapid.Uint64Range(1, 300*pos), rapid.Uint64Range(1, max(1, min(balance, chain.MaxSupply))),
@@ -34,7 +34,7 @@ func (h *history) anything(b *chain.Block) chain.Tx {
 		if bonded := h.bondedBy(tx.From); len(bonded) > 0 && rapid.IntRange(0, 3).Draw(h.T, "another") > 0 {
 			tx.To = bonded[rapid.IntRange(0, len(bonded)-1).Draw(h.T, "bond")]
 		}
-		worth := h.books.BondValue(tx.From, tx.To).Uint64()
+		worth := h.reference.BondValue(tx.From, tx.To).Uint64()
 		tx.Payload = chain.TargetPayload(rapid.OneOf(
 			rapid.Just(uint64(0)), rapid.Uint64Range(worth-min(worth, 2), worth+2), rapid.Uint64Range(0, worth), rapid.Just(amount("target")),
 		).Draw(h.T, "target"))
@@ -50,7 +50,7 @@ func (h *history) anything(b *chain.Block) chain.Tx {
 		case rapid.Bool().Draw(h.T, "bar"):
 			tx.Payload = chain.BarredPayload(rapid.Bool().Draw(h.T, "barred"))
 		default:
-			tx.To, tx.Payload = chain.Address{}, chain.ParamsPayload(&h.books.Next, h.otherParams())
+			tx.To, tx.Payload = chain.Address{}, chain.ParamsPayload(&h.reference.Next, h.otherParams())
 		}
 		h.motion = tx
 	}
@@ -84,7 +84,7 @@ func (h *history) nextNonce(b *chain.Block, from chain.Address) uint64 {
 // bondedBy lists the validators to which an account has bonds.
 func (h *history) bondedBy(staker chain.Address) (to []chain.Address) {
 	for _, p := range h.actors {
-		if !h.books.BondValue(staker, p.address()).IsZero() {
+		if !h.reference.BondValue(staker, p.address()).IsZero() {
 			to = append(to, p.address())
 		}
 	}
@@ -102,7 +102,7 @@ func (h *history) until(b *chain.Block, kind chain.TxKind) uint64 {
 
 // otherParams are those of the chain with one change, which may be one that it must refuse.
 func (h *history) otherParams() *chain.Params {
-	p := h.books.Next
+	p := h.reference.Next
 	amount := func(of ...uint64) uint64 { return rapid.SampledFrom(of).Draw(h.T, "new") }
 	for range rapid.IntRange(1, 2).Draw(h.T, "changes") {
 		switch rapid.IntRange(0, 15).Draw(h.T, "change") {

@@ -7,11 +7,11 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/posnet/posnet/node/chain"
-	"github.com/posnet/posnet/node/ledger/books"
+	"github.com/posnet/posnet/node/ledger/reference"
 )
 
 // These histories reach version 3 at their start or from an earlier version, and mix all kinds of transaction.
-func TestLedgerAndBooksAgreeOnEveryHistoryOfVersion3(t *testing.T) {
+func TestLedgerAndReferenceAgreeOnEveryHistoryOfVersion3(t *testing.T) {
 	t.Parallel()
 	mostBlocks := 40
 	if testing.Short() {
@@ -23,7 +23,7 @@ func TestLedgerAndBooksAgreeOnEveryHistoryOfVersion3(t *testing.T) {
 		h.actors = h.actors[:4]
 		h.upgrade = min(h.upgrade, 3)
 		h.third = h.upgrade + rapid.Uint64Range(0, 2).Draw(t, "version 3")
-		if h.books.Version == 1 {
+		if h.reference.Version == 1 {
 			h.third++
 		}
 		for h.system.Height < h.third {
@@ -67,16 +67,16 @@ func (h *history) issueOfEachControl() {
 // has done nothing pays the fees.
 func (h *history) moveEverything(owner chain.Address) {
 	sponsor := h.people[len(h.people)-1].address()
-	has := balances(h.books)
+	has := balances(h.reference)
 
 	var parts []chain.Part
 	for _, who := range h.holdersOf(owner) {
-		if has[who] <= 0 || h.books.Holdings[who].Frozen {
+		if has[who] <= 0 || h.reference.Holdings[who].Frozen {
 			continue
 		}
 		to := sponsor
 		if who.Asset != chain.POS {
-			to = h.books.Assets[who.Asset].Issuer
+			to = h.reference.Assets[who.Asset].Issuer
 		}
 		parts = append(parts, chain.Part{From: owner, To: to, Asset: who.Asset, Amount: uint64(has[who])})
 	}
@@ -94,14 +94,17 @@ func (h *history) moveEverything(owner chain.Address) {
 
 // consent is what the transactions of a block allow, worked out from their signers alone.
 type consent struct {
-	keys     map[chain.Address]chain.Keys // as they are before the transaction at hand, where the block changed them
-	given    map[books.Holder]books.Int   // with the agreement of the holder
-	taken    map[books.Holder]books.Int   // by an issuer with control
-	switched map[books.Holder]bool        // frozen or unfrozen by such an issuer
+	keys     map[chain.Address]chain.Keys       // as they are before the transaction at hand, where the block changed them
+	given    map[reference.Holder]reference.Int // with the agreement of the holder
+	taken    map[reference.Holder]reference.Int // by an issuer with control
+	switched map[reference.Holder]bool          // frozen or unfrozen by such an issuer
 }
 
-func (h *history) consentIn(before *books.ReferenceLedger, out *Outcome) *consent {
-	c := &consent{map[chain.Address]chain.Keys{}, map[books.Holder]books.Int{}, map[books.Holder]books.Int{}, map[books.Holder]bool{}}
+func (h *history) consentIn(before *reference.Ledger, out *Outcome) *consent {
+	c := &consent{
+		map[chain.Address]chain.Keys{}, map[reference.Holder]reference.Int{}, map[reference.Holder]reference.Int{},
+		map[reference.Holder]bool{},
+	}
 	for _, s := range out.Txs {
 		t := &s.Tx
 		agrees := func(account chain.Address, admin bool) bool {
@@ -112,7 +115,7 @@ func (h *history) consentIn(before *books.ReferenceLedger, out *Outcome) *consen
 			return reaches(s, account, keys, admin)
 		}
 		controls := func(id chain.AssetID) bool {
-			asset := h.books.Assets[id]
+			asset := h.reference.Assets[id]
 			return asset.Issuer == t.From && asset.Control != 0 && agrees(t.From, true)
 		}
 
@@ -122,7 +125,7 @@ func (h *history) consentIn(before *books.ReferenceLedger, out *Outcome) *consen
 		switch t.Kind {
 		case chain.TxDeal:
 			for _, p := range t.Payments() {
-				if agrees(p.From, h.books.Assets[p.Asset].Issuer == p.From) {
+				if agrees(p.From, h.reference.Assets[p.Asset].Issuer == p.From) {
 					add(c.given, p.From, p.Asset, p.Amount)
 				}
 			}
@@ -132,7 +135,7 @@ func (h *history) consentIn(before *books.ReferenceLedger, out *Outcome) *consen
 			}
 		case chain.TxFreeze:
 			if freeze, err := t.Freeze(); err == nil && controls(freeze.Asset) {
-				c.switched[books.Holder{Account: t.To, Asset: freeze.Asset}] = true
+				c.switched[reference.Holder{Account: t.To, Asset: freeze.Asset}] = true
 			}
 		case chain.TxKeys:
 			change, err := t.KeysChange()
@@ -146,9 +149,9 @@ func (h *history) consentIn(before *books.ReferenceLedger, out *Outcome) *consen
 	return c
 }
 
-func add(sums map[books.Holder]books.Int, account chain.Address, asset chain.AssetID, amount uint64) {
-	who := books.Holder{Account: account, Asset: asset}
-	sums[who] = sums[who].Plus(books.N(amount))
+func add(sums map[reference.Holder]reference.Int, account chain.Address, asset chain.AssetID, amount uint64) {
+	who := reference.Holder{Account: account, Asset: asset}
+	sums[who] = sums[who].Plus(reference.N(amount))
 }
 
 // reaches reports whether enough of some keys have signed for an account.
@@ -163,11 +166,11 @@ func reaches(s *chain.SignedTx, account chain.Address, keys chain.Keys, admin bo
 }
 
 // holdForAssets checks the promises of version 3 after a block. They hold in the earlier versions too.
-func (h *history) holdForAssets(before *books.ReferenceLedger, out *Outcome) {
+func (h *history) holdForAssets(before *reference.Ledger, out *Outcome) {
 	height := h.system.Height
 	for _, s := range out.Txs {
 		name, _ := s.Tx.ReadName()
-		nonce := books.Ticket{Account: s.Tx.From, Nonce: s.Tx.Nonce, Tag: books.Tag(name.Tag)}
+		nonce := reference.Ticket{Account: s.Tx.From, Nonce: s.Tx.Nonce, Tag: reference.Tag(name.Tag)}
 		if h.used[nonce] {
 			h.Fatalf("block %d uses %v again", height, nonce)
 		}
@@ -177,14 +180,14 @@ func (h *history) holdForAssets(before *books.ReferenceLedger, out *Outcome) {
 	allowed, affected := h.consentIn(before, out), out.Affected()
 	old := balances(before)
 	sums := map[chain.AssetID]int64{}
-	for who, balance := range balances(h.books) {
+	for who, balance := range balances(h.reference) {
 		sums[who.Asset] += balance
-		loss := books.N(uint64(max(old[who]-balance, 0)))
+		loss := reference.N(uint64(max(old[who]-balance, 0)))
 		if allowed.given[who].Plus(allowed.taken[who]).Less(loss) {
 			h.Fatalf("block %d: %v loses %s without agreeing", height, who, loss)
 		}
 
-		wasFrozen, isFrozen := h.frozenIn(before, who), h.frozenIn(h.books, who)
+		wasFrozen, isFrozen := h.frozenIn(before, who), h.frozenIn(h.reference, who)
 		onlyTaken := balance <= old[who] && loss.String() == allowed.taken[who].String()
 		if !allowed.switched[who] && (wasFrozen != isFrozen || wasFrozen && !onlyTaken) {
 			h.Fatalf("block %d: %v goes from %d (frozen: %t) to %d (frozen: %t)", height, who, old[who], wasFrozen, balance, isFrozen)
@@ -196,19 +199,19 @@ func (h *history) holdForAssets(before *books.ReferenceLedger, out *Outcome) {
 		}
 	}
 
-	for id, asset := range h.books.Assets {
-		outstanding := h.books.HoldingOf(asset.Issuer, id).Amount
+	for id, asset := range h.reference.Assets {
+		outstanding := h.reference.HoldingOf(asset.Issuer, id).Amount
 		if sums[id] != 0 || asset.Limit.Less(outstanding) {
 			h.Fatalf("block %d: the balances of %s sum to %d, and %s of %s are outstanding", height, id, sums[id], outstanding, asset.Limit)
 		}
 	}
 }
 
-// frozenIn reports whether a holding is frozen in some books, which may be from before its asset was issued.
-func (h *history) frozenIn(b *books.ReferenceLedger, who books.Holder) bool {
+// frozenIn reports whether a holding is frozen in a ledger, which may be from before its asset was issued.
+func (h *history) frozenIn(b *reference.Ledger, who reference.Holder) bool {
 	if holding, ok := b.Holdings[who]; ok {
 		return holding.Frozen
 	}
-	asset := h.books.Assets[who.Asset]
+	asset := h.reference.Assets[who.Asset]
 	return asset.Control == 2 && asset.Issuer != who.Account
 }

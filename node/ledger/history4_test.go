@@ -11,12 +11,12 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/posnet/posnet/node/chain"
-	"github.com/posnet/posnet/node/ledger/books"
+	"github.com/posnet/posnet/node/ledger/reference"
 )
 
-// These histories have version 4 from block 1, or switch to it, and some of them halt and are recovered. [books.Audit] has
+// These histories have version 4 from block 1, or switch to it, and some of them halt and are recovered. [reference.Audit] has
 // the promises of that version. More histories: go test ./node/ledger -run HistoryOfVersion4 -rapid.checks=10000.
-func TestLedgerAndBooksAgreeOnEveryHistoryOfVersion4(t *testing.T) {
+func TestLedgerAndReferenceAgreeOnEveryHistoryOfVersion4(t *testing.T) {
 	t.Parallel()
 	mostBlocks := 20
 	if testing.Short() {
@@ -31,11 +31,11 @@ func historyOfVersion4(t *rapid.T, mostBlocks int) *history {
 	h.outcomes = map[string]bool{}
 	h.upgrade = min(h.upgrade, 3)
 	h.third = h.upgrade + rapid.Uint64Range(0, 1).Draw(t, "version 3")
-	if h.books.Version == 1 {
+	if h.reference.Version == 1 {
 		h.third++
 	}
 	h.fourth = h.third + rapid.Uint64Range(1, 4).Draw(t, "version 4")
-	if h.books.Version == 2 && rapid.Bool().Draw(t, "new chain") {
+	if h.reference.Version == 2 && rapid.Bool().Draw(t, "new chain") {
 		h.third, h.fourth = 1, 1
 		h.outcomes["block 1 has version 4"] = true
 	}
@@ -43,7 +43,7 @@ func historyOfVersion4(t *rapid.T, mostBlocks int) *history {
 	for h.system.Height+1 < h.fourth {
 		h.next()
 	}
-	if h.books.Version == 3 && h.rarely("halt", 6) {
+	if h.reference.Version == 3 && h.rarely("halt", 6) {
 		h.halt()
 		h.outcomes["the block of a recovery switches"] = true
 	} else {
@@ -100,8 +100,8 @@ func TestTheHistoriesOfVersion4ReachEveryOutcome(t *testing.T) {
 	}
 }
 
-// noteOutcome records what has become of a transaction, given the books before it and its refusal.
-func (h *history) noteOutcome(before *books.ReferenceLedger, raw []byte, refusal error) {
+// noteOutcome records what has become of a transaction, given the reference before it and its refusal.
+func (h *history) noteOutcome(before *reference.Ledger, raw []byte, refusal error) {
 	if h.outcomes == nil {
 		return
 	}
@@ -135,34 +135,34 @@ func (h *history) noteOutcome(before *books.ReferenceLedger, raw []byte, refusal
 	}
 }
 
-func nameOutcomes(before *books.ReferenceLedger, t *chain.Tx, n *chain.Name, outcome string) map[string]bool {
-	key := books.Ticket{Account: t.From, Nonce: n.Tag.Ticket()}
+func nameOutcomes(before *reference.Ledger, t *chain.Tx, n *chain.Name, outcome string) map[string]bool {
+	key := reference.Ticket{Account: t.From, Nonce: n.Tag.Ticket()}
 	first := before.Tickets[key]
-	collides := first.Tag != books.Tag{} && first.Tag != books.Tag(n.Tag)
+	collides := first.Tag != reference.Tag{} && first.Tag != reference.Tag(n.Tag)
 	if collides {
-		key.Tag = books.Tag(n.Tag)
+		key.Tag = reference.Tag(n.Tag)
 	}
 	record, isUsed := before.Tickets[key]
-	hasContent := record.Content != books.Tag{}
-	isCancelled := record.Tag != books.Tag{} && !hasContent
-	usedBy := before.Tickets[books.Ticket{Account: t.From, Nonce: t.Nonce}].Tag
+	hasContent := record.Content != reference.Tag{}
+	isCancelled := record.Tag != reference.Tag{} && !hasContent
+	usedBy := before.Tickets[reference.Ticket{Account: t.From, Nonce: t.Nonce}].Tag
 
 	return map[string]bool{
 		"a run is completed":                    outcome == "deal: final" && record.Unpaid == 1,
 		"a deal beyond the count is made":       outcome == "deal: final" && isUsed && record.Unpaid == 0,
 		"a partly paid run is cancelled":        outcome == "cancellation: final" && isUsed,
 		"a paid name is not cancelled":          outcome == "cancellation: bad_nonce" && hasContent && record.Unpaid == 0,
-		"a deal has another content":            outcome == "deal: bad_nonce" && hasContent && record.Content != books.Tag(n.Content),
+		"a deal has another content":            outcome == "deal: bad_nonce" && hasContent && record.Content != reference.Tag(n.Content),
 		"a deal comes after a cancellation":     outcome == "deal: bad_nonce" && isCancelled,
 		"a name is paid at a collided ticket":   outcome == "single: final" && collides,
 		"a collided name is refused":            outcome == "single: bad_nonce" && collides && isUsed,
 		"also refuses a single":                 outcome == "single: bad_nonce" && !isUsed,
 		"also refuses a cancellation":           outcome == "cancellation: bad_nonce" && !isUsed,
-		"a name refuses a nameless transaction": outcome == "nameless: bad_nonce" && usedBy != books.Tag{},
+		"a name refuses a nameless transaction": outcome == "nameless: bad_nonce" && usedBy != reference.Tag{},
 	}
 }
 
-func (h *history) invoiceOutcomes(before *books.ReferenceLedger, t *chain.Tx, n *chain.Name, refusal error) map[string]bool {
+func (h *history) invoiceOutcomes(before *reference.Ledger, t *chain.Tx, n *chain.Name, refusal error) map[string]bool {
 	payments := t.Payments()
 	if part, paidAt := paidInvoice(refusal); paidAt > 0 {
 		return map[string]bool{

@@ -14,22 +14,22 @@ import (
 
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/keys"
-	"github.com/posnet/posnet/node/ledger/books"
+	"github.com/posnet/posnet/node/ledger/reference"
 	"github.com/posnet/posnet/node/stake"
 )
 
-// history is a random chain, which the ledger and the books write down side by side.
+// history is a random chain, which the ledger and the reference write down side by side.
 type history struct {
 	*rapid.T
 	*world
-	books   *books.ReferenceLedger
-	people  []person
-	actors  []person // those of them who do things
-	upgrade uint64   // the height from which on blocks have version 2
-	third   uint64   // the same for version 3; 0: never
-	fourth  uint64   // the same for version 4
-	paces   int      // how many kinds of pause between two blocks there are
-	motion  chain.Tx // the last decision that was proposed
+	reference *reference.Ledger
+	people    []person
+	actors    []person // those of them who do things
+	upgrade   uint64   // the height from which on blocks have version 2
+	third     uint64   // the same for version 3; 0: never
+	fourth    uint64   // the same for version 4
+	paces     int      // how many kinds of pause between two blocks there are
+	motion    chain.Tx // the last decision that was proposed
 	promises
 
 	// Only the histories of version 4 set these.
@@ -37,9 +37,9 @@ type history struct {
 	outcomes map[string]bool // that have occurred
 }
 
-// TestLedgerAndBooksAgreeOnEveryHistory compares every value of the state after every block, and what people may rely on
+// TestLedgerAndReferenceAgreeOnEveryHistory compares every value of the state after every block, and what people may rely on
 // (promises_test.go). More histories: go test ./node/ledger -run EveryHistory -rapid.checks=10000.
-func TestLedgerAndBooksAgreeOnEveryHistory(t *testing.T) {
+func TestLedgerAndReferenceAgreeOnEveryHistory(t *testing.T) {
 	t.Parallel()
 	rapid.Check(t, func(t *rapid.T) {
 		h := beginHistory(t)
@@ -126,12 +126,12 @@ func beginHistory(t *rapid.T) *history {
 		}
 	})
 	var err error
-	if h.books, err = books.Open(h.genesis); err != nil {
-		t.Fatalf("books: %v", err)
+	if h.reference, err = reference.Open(h.genesis); err != nil {
+		t.Fatalf("reference: %v", err)
 	}
 	h.paces = rapid.SampledFrom([]int{5, 10}).Draw(t, "paces") // much at once leaves, or it does in turn
 	h.promises = promises{
-		times: map[uint64]uint64{0: h.genesis.Time}, unbonding: map[uint64]uint64{}, used: map[books.Ticket]bool{}, audit: books.NewAudit(),
+		times: map[uint64]uint64{0: h.genesis.Time}, unbonding: map[uint64]uint64{}, used: map[reference.Ticket]bool{}, audit: reference.NewAudit(),
 	}
 	h.compare()
 	return h
@@ -163,7 +163,7 @@ func (h *history) next() {
 // header begins a block, which the winner of its round forges.
 func (h *history) header(wait, round uint64) *chain.Block {
 	b := &chain.Block{Header: chain.Header{
-		Version: h.books.Version, Height: h.system.Height + 1, Time: h.system.Time + wait, Round: round,
+		Version: h.reference.Version, Height: h.system.Height + 1, Time: h.system.Time + wait, Round: round,
 		Parent: parentOf(h.system.Height + 1),
 	}}
 	if b.Header.Height >= h.upgrade {
@@ -175,7 +175,7 @@ func (h *history) header(wait, round uint64) *chain.Block {
 	if h.fourth != 0 && b.Header.Height >= h.fourth {
 		b.Header.Version = 4
 	}
-	set := h.books.SetOf(b.Header.Height)
+	set := h.reference.SetOf(b.Header.Height)
 	b.Header.Forger = set.At(set.Winner(h.system.Seed, b.Header.Height, round)).Address
 	if round == 0 {
 		b.Header.VRFProof = proofs()[rapid.IntRange(0, len(proofs())-1).Draw(h.T, "proof")]
@@ -191,7 +191,7 @@ func (h *history) certificate(mask uint64) *chain.Certificate {
 	if h.system.Height == 0 {
 		return nil
 	}
-	n := h.books.SetOf(h.system.Height).Len()
+	n := h.reference.SetOf(h.system.Height).Len()
 	c := &chain.Certificate{Signers: make([]byte, (n+7)/8)}
 	for i := range n {
 		if mask>>i&1 == 1 {
@@ -234,8 +234,8 @@ func (h *history) add(b *chain.Block) {
 		with := *b
 		with.Evidence = append(slices.Clone(b.Evidence), e)
 		_, err := h.apply(h.inputOf(&with))
-		if other := h.books.Clone().Add(&with); (err == nil) != (other == nil) {
-			h.Fatalf("block %d, evidence: the ledger says %v, the books %v", b.Header.Height, err, other)
+		if other := h.reference.Clone().Add(&with); (err == nil) != (other == nil) {
+			h.Fatalf("block %d, evidence: the ledger says %v, the reference %v", b.Header.Height, err, other)
 		}
 		if err == nil {
 			b.Evidence = with.Evidence
@@ -252,14 +252,14 @@ func (h *history) add(b *chain.Block) {
 		h.Fatalf("block %d: %v", b.Header.Height, err)
 	}
 	b.Txs = nil
-	latest := h.books
+	latest := h.reference
 	for i, tx := range txs {
 		with := *b
 		with.Txs = append(slices.Clone(b.Txs), tx)
-		tried := h.books.Clone()
+		tried := h.reference.Clone()
 		err := tried.Add(&with)
 		if !isSameRefusal(refused[i], err) {
-			h.Fatalf("block %d, transaction %d: the ledger says %v, the books %v", b.Header.Height, i, refused[i], err)
+			h.Fatalf("block %d, transaction %d: the ledger says %v, the reference %v", b.Header.Height, i, refused[i], err)
 		}
 		h.noteOutcome(latest, tx, err)
 		if err == nil {
@@ -271,8 +271,8 @@ func (h *history) add(b *chain.Block) {
 		!slices.Equal(out.Affected(), chosen.Affected()) {
 		h.Fatalf("block %d: without what was refused it is another: %v", b.Header.Height, err)
 	}
-	before := h.books.Clone()
-	if err := h.books.Add(b); err != nil {
+	before := h.reference.Clone()
+	if err := h.reference.Add(b); err != nil {
 		h.Fatalf("block %d: %v", b.Header.Height, err)
 	}
 	h.store(out)
@@ -292,11 +292,11 @@ func (h *history) refusesAsMalformed(b chain.Block, tx []byte) bool {
 
 	b.Txs = [][]byte{tx}
 	_, err := h.apply(h.inputOf(&b))
-	other := h.books.Clone().Add(&b)
+	other := h.reference.Clone().Add(&b)
 	if err == nil || code(other) != chain.RefusedMalformed {
-		h.Fatalf("block %d, a malformed transaction: the ledger says %v, the books %v", b.Header.Height, err, other)
+		h.Fatalf("block %d, a malformed transaction: the ledger says %v, the reference %v", b.Header.Height, err, other)
 	}
-	h.noteOutcome(h.books, tx, other)
+	h.noteOutcome(h.reference, tx, other)
 	return true
 }
 
@@ -318,16 +318,16 @@ func code(err error) chain.RefusalCode {
 	return ""
 }
 
-// compare holds every value of the ledger's state against the books.
+// compare holds every value of the ledger's state against the reference.
 func (h *history) compare() {
-	state := h.books.State()
+	state := h.reference.State()
 	for key := range maps.Keys(h.values) {
 		if string(state[key]) != string(h.values[key]) {
-			h.Fatalf("height %d, state %s: the ledger has %x, the books %x", h.system.Height, name(key), h.values[key], state[key])
+			h.Fatalf("height %d, state %s: the ledger has %x, the reference %x", h.system.Height, name(key), h.values[key], state[key])
 		}
 	}
 	if len(state) != len(h.values) {
-		h.Fatalf("height %d: the ledger has %d values, the books %d", h.system.Height, len(h.values), len(state))
+		h.Fatalf("height %d: the ledger has %d values, the reference %d", h.system.Height, len(h.values), len(state))
 	}
 }
 

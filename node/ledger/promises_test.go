@@ -2,16 +2,16 @@ package ledger
 
 import (
 	"github.com/posnet/posnet/node/chain"
-	"github.com/posnet/posnet/node/ledger/books"
+	"github.com/posnet/posnet/node/ledger/reference"
 )
 
 // promises is what people may rely on whatever happens, and what must be remembered to see it.
 type promises struct {
-	times     map[uint64]uint64     // of blocks, by height
-	unbonding map[uint64]uint64     // the least time in force in a block
-	faults    []fault               // that were punished
-	used      map[books.Ticket]bool // nonces and tickets, each with the tag of its name
-	audit     *books.Audit
+	times     map[uint64]uint64         // of blocks, by height
+	unbonding map[uint64]uint64         // the least time in force in a block
+	faults    []fault                   // that were punished
+	used      map[reference.Ticket]bool // nonces and tickets, each with the tag of its name
+	audit     *reference.Audit
 }
 
 // fault is a contradiction in a height, for which a validator was punished in a block.
@@ -20,9 +20,9 @@ type fault struct {
 	in, taken uint64
 }
 
-// hold looks at what a block has done to the books.
-func (p *promises) hold(h *history, before *books.ReferenceLedger, b *chain.Block) {
-	now, height, delay := h.books, b.Header.Height, h.genesis.Params.SetDelay
+// hold looks at what a block has done to the reference.
+func (p *promises) hold(h *history, before *reference.Ledger, b *chain.Block) {
+	now, height, delay := h.reference, b.Header.Height, h.genesis.Params.SetDelay
 	p.times[height], p.unbonding[height] = b.Header.Time, now.Params.Staking.Unbonding
 
 	burnt := p.pay(h, before, height)
@@ -43,7 +43,7 @@ func (p *promises) hold(h *history, before *books.ReferenceLedger, b *chain.Bloc
 		burnt = burnt.Plus(before.Validators[f.who].Bonded.Permille(now.Params.SlashPermille))
 	}
 	minted := now.Supply.Plus(burnt).Minus(before.Supply)
-	if room := books.N(chain.MaxSupply).Minus(before.Supply).Plus(burnt); minted.String() != least(due(before, now), room).String() {
+	if room := reference.N(chain.MaxSupply).Minus(before.Supply).Plus(burnt); minted.String() != least(due(before, now), room).String() {
 		h.Fatalf("block %d: %s burnt, and %s came into the world", height, burnt, minted)
 	}
 	p.count(h)
@@ -53,17 +53,17 @@ func (p *promises) hold(h *history, before *books.ReferenceLedger, b *chain.Bloc
 }
 
 // due is what a block mints if the largest supply allows it.
-func due(before, now *books.ReferenceLedger) books.Int {
-	reward := books.N(now.Params.BlockReward)
+func due(before, now *reference.Ledger) reference.Int {
+	reward := reference.N(now.Params.BlockReward)
 	if now.Version < 3 {
 		return reward
 	}
 
-	full := reward.Times(books.N(1000))
+	full := reward.Times(reference.N(1000))
 	if before.Version < 3 || full.Less(before.Pot) {
-		return books.N(0)
+		return reference.N(0)
 	}
-	return least(reward.Times(books.N(now.Time/10_000-before.Time/10_000)), full.Minus(before.Pot))
+	return least(reward.Times(reference.N(now.Time/10_000-before.Time/10_000)), full.Minus(before.Pot))
 }
 
 func faultIn(h *history, evidence []byte) fault {
@@ -79,8 +79,8 @@ func faultIn(h *history, evidence []byte) fault {
 // excuse looks at evidence that a block cannot have: the fault is old in blocks and in time, or nobody is there to be punished.
 func (p *promises) excuse(h *history, evidence []byte, height uint64) {
 	f := faultIn(h, evidence)
-	v := h.books.Validators[f.who]
-	if v == nil || v.JailedAt > 0 || h.books.Members[f.who] && len(h.books.Members) == 1 {
+	v := h.reference.Validators[f.who]
+	if v == nil || v.JailedAt > 0 || h.reference.Members[f.who] && len(h.reference.Members) == 1 {
 		return
 	}
 	if height-f.in <= h.genesis.Params.EvidenceMaxAge || p.times[height-1]-p.times[f.in] < p.shortest(f.in, height) {
@@ -97,7 +97,7 @@ func (p *promises) shortest(from, to uint64) uint64 {
 	return least
 }
 
-func least(a, b books.Int) books.Int {
+func least(a, b reference.Int) reference.Int {
 	if b.Less(a) {
 		return b
 	}
@@ -105,8 +105,8 @@ func least(a, b books.Int) books.Int {
 }
 
 // pay looks at the stake that a block has paid, and returns how much of it had to be burnt.
-func (p *promises) pay(h *history, before *books.ReferenceLedger, height uint64) (burnt books.Int) {
-	now, delay := h.books, h.genesis.Params.SetDelay
+func (p *promises) pay(h *history, before *reference.Ledger, height uint64) (burnt reference.Int) {
+	now, delay := h.reference, h.genesis.Params.SetDelay
 	for _, l := range now.Queue[before.First:now.First] {
 		acted := l.Height + delay - 1 // the last height in which it did
 		if height-1 < acted+h.genesis.Params.EvidenceMaxAge || p.times[height-1]-p.times[acted] < p.shortest(l.Height, height) {
@@ -130,7 +130,7 @@ func (p *promises) pay(h *history, before *books.ReferenceLedger, height uint64)
 
 // count adds up who has what.
 func (p *promises) count(h *history) {
-	now := h.books
+	now := h.reference
 	if sum := now.Sum(); sum.String() != now.Supply.String() {
 		h.Fatalf("height %d: there is %s, and all have %s", now.Height, now.Supply, sum)
 	}
@@ -140,7 +140,7 @@ func (p *promises) count(h *history) {
 			h.Fatalf("height %d: a set of %d, with room for %d", now.Height, s.Set.Len(), room)
 		}
 	}
-	shares, earned := map[chain.Address]books.Int{}, map[chain.Address]books.Int{}
+	shares, earned := map[chain.Address]reference.Int{}, map[chain.Address]reference.Int{}
 	for name, bond := range now.Bonds {
 		v := now.Validators[name.Validator]
 		shares[name.Validator] = shares[name.Validator].Plus(bond.Shares)
@@ -156,23 +156,23 @@ func (p *promises) count(h *history) {
 }
 
 var (
-	word = books.N(1 << 32).Times(books.N(1 << 32))
+	word = reference.N(1 << 32).Times(reference.N(1 << 32))
 	wide = word.Times(word)
 )
 
 // settle lets time pass with all validators online: then no stake that left and no validator waits any more.
 func (h *history) settle() {
 	p := &h.genesis.Params
-	if h.books.Version < 2 {
+	if h.reference.Version < 2 {
 		return
 	}
-	waiting := uint64(len(h.books.Queue) - h.books.First)
-	blocks, entered := p.EvidenceMaxAge+2*p.SetDelay+waiting/h.books.Next.MaxTxs+6, 0
+	waiting := uint64(len(h.reference.Queue) - h.reference.First)
+	blocks, entered := p.EvidenceMaxAge+2*p.SetDelay+waiting/h.reference.Next.MaxTxs+6, 0
 	if p.SetDelay > 100 {
 		blocks = 3
 	}
 	for range blocks {
-		b := h.header(h.books.Next.Staking.Unbonding, 0)
+		b := h.header(h.reference.Next.Staking.Unbonding, 0)
 		b.Certificate = h.certificate(^uint64(0))
 		for _, one := range h.people {
 			tx := chain.Tx{Kind: chain.TxEnter, From: one.address(), To: one.address(), ValidUntil: b.Header.Height, Nonce: h.account(one.address()).Nonce + 1}
@@ -187,11 +187,11 @@ func (h *history) settle() {
 	if p.SetDelay > 100 {
 		return
 	}
-	if h.books.First < len(h.books.Queue) {
-		h.Fatalf("%d still wait for their stake", len(h.books.Queue)-h.books.First)
+	if h.reference.First < len(h.reference.Queue) {
+		h.Fatalf("%d still wait for their stake", len(h.reference.Queue)-h.reference.First)
 	}
-	for a, v := range h.books.Validators {
-		if !h.books.Members[a] && !v.Suspended && !v.Bonded.Less(books.N(h.books.Next.Staking.MinStake)) {
+	for a, v := range h.reference.Validators {
+		if !h.reference.Members[a] && !v.Suspended && !v.Bonded.Less(reference.N(h.reference.Next.Staking.MinStake)) {
 			h.Fatalf("%s is kept out of the set: %+v", a, v)
 		}
 	}

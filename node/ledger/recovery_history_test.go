@@ -9,12 +9,12 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/posnet/posnet/node/chain"
-	"github.com/posnet/posnet/node/ledger/books"
+	"github.com/posnet/posnet/node/ledger/reference"
 	"github.com/posnet/posnet/node/stake"
 )
 
 // These histories halt at any moment, up to three times. More: go test ./node/ledger -run WithRecoveries -rapid.checks=10000.
-func TestLedgerAndBooksAgreeOnEveryHistoryWithRecoveries(t *testing.T) {
+func TestLedgerAndReferenceAgreeOnEveryHistoryWithRecoveries(t *testing.T) {
 	t.Parallel()
 	mostBlocks := 10
 	if testing.Short() {
@@ -33,7 +33,7 @@ func TestLedgerAndBooksAgreeOnEveryHistoryWithRecoveries(t *testing.T) {
 		}
 
 		h.advance(mostBlocks)
-		if h.books.Version == 2 && !testing.Short() { // in version 3 the keys of accounts may have changed
+		if h.reference.Version == 2 && !testing.Short() { // in version 3 the keys of accounts may have changed
 			h.settle()
 		}
 		if h.root != h.naiveRoot() {
@@ -57,7 +57,7 @@ func (h *history) changeMembers() {
 	send := func(from chain.Address, tx chain.Tx) {
 		tx.From, tx.To, tx.Nonce, tx.ValidUntil = from, who.address(), h.nextNonce(b, from), b.Header.Height
 		if tx.Kind != chain.TxEnter {
-			tx.Fee = h.books.Next.MinFee
+			tx.Fee = h.reference.Next.MinFee
 		}
 		b.Txs = append(b.Txs, chain.Encode(&chain.SignedTx{Tx: tx, Signature: unverified}))
 	}
@@ -72,7 +72,7 @@ func (h *history) changeMembers() {
 			send(voter.address(), chain.Tx{Kind: chain.TxDecide, Payload: chain.BarredPayload(true)})
 		}
 	case "enters":
-		if h.books.Validators[who.address()] == nil {
+		if h.reference.Validators[who.address()] == nil {
 			send(who.address(), chain.Tx{Kind: chain.TxRegister, Payload: chain.Encode(who.registration(h.hash))})
 		}
 		send(who.address(), chain.Tx{Kind: chain.TxStake, Amount: 101 * pos})
@@ -83,7 +83,7 @@ func (h *history) changeMembers() {
 
 // stakersOf includes those whose bonds have no shares.
 func (h *history) stakersOf(validator chain.Address) (stakers chain.Addresses) {
-	for name := range h.books.Bonds {
+	for name := range h.reference.Bonds {
 		if name.Validator == validator {
 			stakers = append(stakers, name.Staker)
 		}
@@ -94,11 +94,11 @@ func (h *history) stakersOf(validator chain.Address) (stakers chain.Addresses) {
 
 // halt recovers the chain with a random record, after both have refused its wrong variants.
 func (h *history) halt() {
-	if h.books.Version == 2 && rapid.IntRange(0, 5).Draw(h.T, "upgrade") == 0 {
+	if h.reference.Version == 2 && rapid.IntRange(0, 5).Draw(h.T, "upgrade") == 0 {
 		h.third = h.system.Height + 1
 	}
 	r := h.anyRecovery()
-	if h.books.Version == 1 {
+	if h.reference.Version == 1 {
 		h.bothRefuse("a chain of version 1", h.blockOf(r))
 		return
 	}
@@ -132,7 +132,7 @@ func (h *history) anyRecovery() *chain.Recovery {
 
 // chooseMembers splits the halted set. It often keeps only those that are about to leave.
 func (h *history) chooseMembers(r *chain.Recovery) {
-	halted := h.books.SetOf(r.Height)
+	halted := h.reference.SetOf(r.Height)
 	mask := rapid.Uint64().Draw(h.T, "survivors")
 	onlyLeavers := rapid.IntRange(0, 2).Draw(h.T, "only those that leave") == 0
 	for i := range halted.Len() {
@@ -140,7 +140,7 @@ func (h *history) chooseMembers(r *chain.Recovery) {
 		listed := chain.RecoveryValidator{Address: v.Address, Keys: v.Keys, Stake: v.Stake}
 		survives := mask>>i&1 == 0
 		if onlyLeavers {
-			survives = !h.books.Members[v.Address]
+			survives = !h.reference.Members[v.Address]
 		}
 		if survives {
 			r.Members = append(r.Members, listed)
@@ -199,9 +199,9 @@ func (h *history) blockOf(r *chain.Recovery) *chain.Block {
 
 func (h *history) bothRefuse(what string, b *chain.Block) {
 	_, err := h.apply(h.inputOf(b))
-	other := h.books.Clone().Add(b)
+	other := h.reference.Clone().Add(b)
 	if err == nil || other == nil {
-		h.Fatalf("block %d, %s: the ledger says %v, the books %v", b.Header.Height, what, err, other)
+		h.Fatalf("block %d, %s: the ledger says %v, the reference %v", b.Header.Height, what, err, other)
 	}
 }
 
@@ -229,7 +229,7 @@ func (h *history) refuseVariants(r *chain.Recovery) {
 		variant("two heirs with one key", func(wrong *chain.Recovery) { wrong.Members[0].Keys.VRF = r.Members[1].Keys.VRF })
 	}
 	for i, staker := range r.Heirs[0].Stakers {
-		if !h.books.Bonds[books.Bonding{Validator: r.Heirs[0].Lost, Staker: staker}].Shares.IsZero() {
+		if !h.reference.Bonds[reference.Bonding{Validator: r.Heirs[0].Lost, Staker: staker}].Shares.IsZero() {
 			variant("a missing staker", func(wrong *chain.Recovery) {
 				wrong.Heirs[0].Stakers = slices.Delete(wrong.Heirs[0].Stakers, i, i+1)
 			})
@@ -241,25 +241,25 @@ func (h *history) refuseVariants(r *chain.Recovery) {
 func (h *history) addRecovery(r *chain.Recovery) {
 	b := h.blockOf(r)
 	out, err := h.apply(h.inputOf(b))
-	before := h.books.Clone()
-	if other := h.books.Add(b); err != nil || other != nil {
-		h.Fatalf("block %d: the ledger says %v, the books %v", b.Header.Height, err, other)
+	before := h.reference.Clone()
+	if other := h.reference.Add(b); err != nil || other != nil {
+		h.Fatalf("block %d: the ledger says %v, the reference %v", b.Header.Height, err, other)
 	}
 	h.compareWithEmptyBlock(r, b, out)
 	h.store(out)
 	h.compare()
 
-	if h.books.SetOf(b.Header.Height).Hash() != b.Header.Set || out.Next.Hash() != b.Header.Set {
+	if h.reference.SetOf(b.Header.Height).Hash() != b.Header.Set || out.Next.Hash() != b.Header.Set {
 		h.Fatalf("block %d: the members are not the set of this height and the next", b.Header.Height)
 	}
 	for _, v := range r.Removed {
-		if h.books.Members[v.Address] || !h.books.Validators[v.Address].Suspended {
+		if h.reference.Members[v.Address] || !h.reference.Validators[v.Address].Suspended {
 			h.Fatalf("block %d: %s is not removed and barred", b.Header.Height, v.Address)
 		}
 	}
 	for _, heir := range r.Heirs {
 		for _, staker := range heir.Stakers {
-			had, has := before.BondValue(staker, heir.Lost), h.books.BondValue(staker, heir.Address)
+			had, has := before.BondValue(staker, heir.Lost), h.reference.BondValue(staker, heir.Address)
 			if had.String() != has.String() {
 				h.Fatalf("block %d: a bond of %s is worth %s with the heir", b.Header.Height, had, has)
 			}

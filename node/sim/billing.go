@@ -28,7 +28,7 @@ func (s *Simulation) openBilling() {
 
 	b := &billing{Simulation: s, r: Stream(s.cfg.Seed, "billing")}
 	s.Always(1, func() uint64 {
-		if s.Books.Version >= chain.Version3 { // names also arrive just before the switch
+		if s.Reference.Version >= chain.Version3 { // names also arrive just before the switch
 			b.settle()
 		}
 		return Between(b.r, 0, 6*s.cfg.TxEvery) // a bill takes several transactions

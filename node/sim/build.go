@@ -6,7 +6,7 @@ import (
 
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/keys"
-	"github.com/posnet/posnet/node/ledger/books"
+	"github.com/posnet/posnet/node/ledger/reference"
 	"github.com/posnet/posnet/node/signer"
 	"github.com/posnet/posnet/node/sim/disk"
 )
@@ -55,7 +55,7 @@ func (s *Simulation) build() (err error) {
 	}
 	g.Sort()
 	s.Genesis, s.GenesisHash = g, g.Hash()
-	s.Books, err = books.Open(g)
+	s.Reference, err = reference.Open(g)
 	return err
 }
 

@@ -5,7 +5,7 @@ import (
 
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/ledger"
-	"github.com/posnet/posnet/node/ledger/books"
+	"github.com/posnet/posnet/node/ledger/reference"
 )
 
 // AttackPrefix begins the memo of a transaction that must never become final.
@@ -26,9 +26,9 @@ func (s *Simulation) checkOrders(height uint64, txs []*chain.SignedTx) {
 }
 
 // checkAssets: each asset is conserved and within its limit, and only time mints POS. before is a shallow copy of the
-// books from before the block. The books themselves refuse a block that lacks agreement or moves a frozen unit.
-func (s *Simulation) checkAssets(before *books.ReferenceLedger) {
-	b := s.Books
+// reference from before the block. The reference itself refuses a block that lacks agreement or moves a frozen unit.
+func (s *Simulation) checkAssets(before *reference.Ledger) {
+	b := s.Reference
 	if b.Version < chain.Version3 {
 		return
 	}
@@ -43,7 +43,7 @@ func (s *Simulation) checkAssets(before *books.ReferenceLedger) {
 	}
 
 	intervals := b.Time/ledger.RewardInterval - before.Time/ledger.RewardInterval
-	most := before.Supply.Plus(books.N(b.Params.BlockReward).Times(books.N(intervals)))
+	most := before.Supply.Plus(reference.N(b.Params.BlockReward).Times(reference.N(intervals)))
 	if most.Less(b.Supply) {
 		s.ReportViolation("rewards: height %d raises the supply to %s, and its time allows %s", b.Height, b.Supply, most)
 	}

@@ -20,7 +20,7 @@ func (t *NameTotals) Add(other NameTotals) {
 	t.Again += other.Again
 }
 
-// checkNames: no name and no invoice is paid twice, whatever the records of the books say.
+// checkNames: no name and no invoice is paid twice, whatever the records of the reference says.
 func (s *Simulation) checkNames(block *chain.Block) {
 	if err := s.audit.Add(block); err != nil {
 		s.ReportViolation("once: %v", err)

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/posnet/posnet/node/chain"
-	"github.com/posnet/posnet/node/ledger/books"
+	"github.com/posnet/posnet/node/ledger/reference"
 	"github.com/posnet/posnet/node/recovery"
 	"github.com/posnet/posnet/node/replica"
 )
@@ -133,15 +133,15 @@ func (n *Node) forgetFrom(height uint64) {
 	n.result.Recoveries.Lost += before - len(n.blocks)
 	n.history.blocks = slices.DeleteFunc(n.history.blocks, func(d replica.FinalBlock) bool { return d.Block.Header.Height >= height })
 
-	n.Books, _ = books.Open(n.Genesis) // it has succeeded before
-	n.audit, n.Paid = books.NewAudit(), nil
+	n.Reference, _ = reference.Open(n.Genesis) // it has succeeded before
+	n.audit, n.Paid = reference.NewAudit(), nil
 	n.lottery = lottery{won: map[chain.Address]share{}}
 	for _, d := range n.history.blocks {
 		n.lottery.check(n, d)
-		n.checkBooks(d)
+		n.checkReference(d)
 	}
 	for _, client := range n.load.all {
-		client.final = n.Books.Accounts[client.key.Public()].Nonce
+		client.final = n.Reference.Accounts[client.key.Public()].Nonce
 		client.nonce = client.final
 	}
 }

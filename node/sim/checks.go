@@ -31,7 +31,7 @@ func (n *Node) decided(d replica.FinalBlock) {
 	if n.honest() && !n.Gone { // what others decide proves nothing
 		n.checkAgreement(d)
 		n.lottery.check(n, d)
-		n.checkBooks(d)
+		n.checkReference(d)
 	}
 	n.checkBounds()
 	if n.cfg.Decided != nil {
@@ -198,17 +198,17 @@ func (n *Node) signerOf(p *chain.SignedProposal) *Node {
 	return nil
 }
 
-// checkBooks: the state equals that which package books computes from the blocks alone. Changes are compared after every block, and the whole
-// state at the end.
-func (n *Node) checkBooks(d replica.FinalBlock) {
-	b, height := n.Books, d.Block.Header.Height
+// checkReference: the state equals that which package reference computes from the blocks alone. Changes are compared after every block,
+// and the whole state at the end.
+func (n *Node) checkReference(d replica.FinalBlock) {
+	b, height := n.Reference, d.Block.Header.Height
 	if height == b.Height+1 {
 		n.checkNames(d.Block)
 		before := *b
 		if err := b.Add(d.Block); err != nil {
-			n.ReportViolation("books: %v", err)
+			n.ReportViolation("reference: %v", err)
 		} else if sum := b.Sum(); sum.String() != b.Supply.String() {
-			n.ReportViolation("books: after height %d the accounts, bonds and queue add up to %s, not to the supply %s", height, sum, b.Supply)
+			n.ReportViolation("reference: after height %d the accounts, bonds and queue add up to %s, not to the supply %s", height, sum, b.Supply)
 		} else {
 			n.checkAssets(&before)
 		}
@@ -218,17 +218,17 @@ func (n *Node) checkBooks(d replica.FinalBlock) {
 	}
 	for _, kv := range d.Outcome.Changes {
 		if want := b.Value(kv.Key); !bytes.Equal(kv.Value, want) {
-			n.ReportViolation("books: height %d left %x in state %c %x of %s, by the books it is %x", height, kv.Value, kv.Key[0], kv.Key[1:], n.Name, want)
+			n.ReportViolation("reference: height %d left %x in state %c %x of %s, want %x", height, kv.Value, kv.Key[0], kv.Key[1:], n.Name, want)
 		}
 	}
 }
 
 // checkFinalState compares the whole state on the disk of every honest node that is at the last height.
 func (s *Simulation) checkFinalState() {
-	s.result.Version, s.result.Unbonded = s.Books.Version, s.Books.First
-	state := s.Books.State()
+	s.result.Version, s.result.Unbonded = s.Reference.Version, s.Reference.First
+	state := s.Reference.State()
 	for _, n := range s.Nodes {
-		if !n.Up() || !n.promised() || n.Height != s.Books.Height || n.Height == 0 {
+		if !n.Up() || !n.promised() || n.Height != s.Reference.Height || n.Height == 0 {
 			continue
 		}
 		found := 0
@@ -238,12 +238,12 @@ func (s *Simulation) checkFinalState() {
 			}
 			found++
 			if !bytes.Equal(value, state[string(key)]) {
-				s.ReportViolation("books: the disk of %s has %x in state %c %x, by the books it is %x", n.Name, value, key[0], key[1:], state[string(key)])
+				s.ReportViolation("reference: the disk of %s has %x in state %c %x, want %x", n.Name, value, key[0], key[1:], state[string(key)])
 			}
 			return true
 		})
 		if err != nil || found != len(state) {
-			s.ReportViolation("books: the disk of %s has %d values, by the books they are %d (%v)", n.Name, found, len(state), err)
+			s.ReportViolation("reference: the disk of %s has %d values, by the reference they are %d (%v)", n.Name, found, len(state), err)
 		}
 	}
 }

@@ -7,6 +7,6 @@
 // Disks are in memory, and lose what was not synced when a machine crashes. Pebble's background goroutines have no influence on a run.
 //
 // Every run is checked for broken promises. They are about agreement, equivocation, durability, the lottery, the state
-// (recomputed by package ledger/books), that no name or invoice is paid twice, the bounds of queues, evidence, and progress once the
+// (recomputed by package ledger/reference), that no name or invoice is paid twice, the bounds of queues, evidence, and progress once the
 // faults have ended.
 package sim

@@ -85,7 +85,7 @@ func (s *Simulation) Approved(raw []byte) []byte {
 	}
 	tx := &signed.Tx
 	sender := s.load.byAddr[tx.From]
-	if sender == nil || s.Books.Version < chain.Version3 || tx.Fee < s.Books.Next.MinFee*tx.Weight(1) {
+	if sender == nil || s.Reference.Version < chain.Version3 || tx.Fee < s.Reference.Next.MinFee*tx.Weight(1) {
 		return nil
 	}
 

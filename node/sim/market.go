@@ -26,7 +26,7 @@ func (s *Simulation) openMarket() {
 
 	m := &market{Simulation: s, r: Stream(s.cfg.Seed, "market")}
 	s.Always(1, func() uint64 {
-		if s.Books.Version >= chain.Version3 {
+		if s.Reference.Version >= chain.Version3 {
 			m.order()
 		}
 		return Between(m.r, 0, 2*s.cfg.TxEvery)
@@ -40,7 +40,7 @@ func (m *market) order() {
 	tx.Memo = fmt.Append([]byte(orderPrefix), m.orders)
 	tx.Nonce, _ = chain.TicketFor(m.GenesisHash, string(tx.Memo)) // the name is not empty
 	if m.r.IntN(4) == 0 {
-		tx.Nonce = m.Books.Accounts[tx.From].Nonce + Between(m.r, 1, 2)
+		tx.Nonce = m.Reference.Accounts[tx.From].Nonce + Between(m.r, 1, 2)
 	}
 
 	m.attempt(tx)
@@ -54,7 +54,7 @@ func (m *market) attempt(tx chain.Tx) { m.Submit(m.signAnew(tx, m.r), m.r) }
 // signAnew signs with a new fee and expiry, and with the present keys.
 func (s *Simulation) signAnew(tx chain.Tx, r *rand.Rand) []byte {
 	signers := s.Signers(&tx)
-	tx.Fee = (s.Books.Next.MinFee + r.Uint64N(2)*500) * tx.Weight(len(signers))
+	tx.Fee = (s.Reference.Next.MinFee + r.Uint64N(2)*500) * tx.Weight(len(signers))
 	tx.ValidUntil = s.Now + Between(r, 3000, 20_000)
 	return chain.Encode(s.Approve(tx, signers...))
 }
@@ -75,7 +75,7 @@ func (m *market) anyTx() chain.Tx {
 	case 0:
 		return m.changeKeys(m.r.IntN(Traders))
 	case 1:
-		frozen := holder == Suspect || !m.Books.HoldingOf(m.Trader(holder), asset).Frozen
+		frozen := holder == Suspect || !m.Reference.HoldingOf(m.Trader(holder), asset).Frozen
 		return chain.Tx{Kind: chain.TxFreeze, From: bank, To: m.Trader(holder), Payload: chain.FreezePayload(asset, frozen)}
 	case 2:
 		amount := Between(m.r, 1, 20)
@@ -101,7 +101,7 @@ func (m *market) anyPart(asset chain.AssetID) chain.Part {
 		return part
 	}
 
-	if has := m.Books.HoldingOf(part.From, asset).Amount.Uint64(); has > 0 {
+	if has := m.Reference.HoldingOf(part.From, asset).Amount.Uint64(); has > 0 {
 		part.Amount = min(part.Amount, has)
 	} else {
 		part.To = part.From

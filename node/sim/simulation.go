@@ -11,7 +11,7 @@ import (
 
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/keys"
-	"github.com/posnet/posnet/node/ledger/books"
+	"github.com/posnet/posnet/node/ledger/reference"
 	"github.com/posnet/posnet/node/replica"
 )
 
@@ -22,10 +22,10 @@ type Simulation struct {
 	// Faults only read these.
 	Genesis     *chain.Genesis
 	GenesisHash chain.Hash
-	Nodes       []*Node                // validators, then followers, then twins
-	Books       *books.ReferenceLedger // the state after the last block that an honest node has decided
-	Faulty      bool                   // the faults still last
-	Paid        *chain.Tx              // the last final payment whose name owns all its invoices, or nil
+	Nodes       []*Node           // validators, then followers, then twins
+	Reference   *reference.Ledger // the state after the last block that an honest node has decided
+	Faulty      bool              // the faults still last
+	Paid        *chain.Tx         // the last final payment whose name owns all its invoices, or nil
 
 	// Shared is for faults that work together. It is nil until one of them sets it.
 	Shared any
@@ -52,7 +52,7 @@ type Simulation struct {
 	traders      [Traders]keys.PrivateKey
 	paidAt       map[string]uint64 // the height of each final order of a trader, by its memo
 	version2From uint64            // the first height of version 2; 0: none is decided
-	audit        *books.Audit      // of the blocks in Books
+	audit        *reference.Audit  // of the blocks in Reference
 }
 
 // Run simulates a network: first with faults, until every honest node has decided cfg.Heights blocks, then without, for
@@ -62,7 +62,7 @@ func Run(cfg Config) (result Result, err error) {
 		timeline: &timeline{Now: epoch, random: Stream(cfg.Seed, "world"), trace: sha256.New(), events: map[uint64][]func(){}},
 		cfg:      cfg, byName: map[string]*Node{}, signatures: keys.NewSignatureCache(1 << 14), Faulty: true,
 		blocks: map[uint64]chain.Hash{}, mentions: map[string]*mention{}, slots: map[slot]chain.Hash{}, lottery: lottery{won: map[chain.Address]share{}},
-		paidAt: map[string]uint64{}, audit: books.NewAudit(),
+		paidAt: map[string]uint64{}, audit: reference.NewAudit(),
 		result: Result{Seed: cfg.Seed, Profile: cfg.Profile, Nodes: cfg.Nodes, Totals: Totals{Fired: map[string]int{}, Kinds: map[string]int{}}, Faults: []string{}, Violations: []string{}},
 	}
 	began := time.Now()

@@ -94,16 +94,16 @@ const Clients = 6
 // Client is the key of one of them. The first is the authority of networks that have one.
 func (s *Simulation) Client(i int) keys.PrivateKey { return s.key("client", i) }
 
-// Act sends a transaction of an account with its next nonce and the current fee. It expires soon, and is not resent: callers check the books,
+// Act sends a transaction of an account with its next nonce and the current fee. It expires soon, and is not resent: callers check the reference,
 // and act again.
 func (s *Simulation) Act(from keys.PrivateKey, tx chain.Tx, r *rand.Rand) {
-	tx.From, tx.Nonce, tx.Fee = from.Public(), 1, s.Books.Next.MinFee
-	if a := s.Books.Accounts[tx.From]; a != nil {
+	tx.From, tx.Nonce, tx.Fee = from.Public(), 1, s.Reference.Next.MinFee
+	if a := s.Reference.Accounts[tx.From]; a != nil {
 		tx.Nonce = a.Nonce + 1
 	}
 	tx.ValidUntil = s.Now + 20_000
-	if s.Books.Version == 1 {
-		tx.ValidUntil = s.Books.Height + 20
+	if s.Reference.Version == 1 {
+		tx.ValidUntil = s.Reference.Height + 20
 	}
 	s.Submit(s.SignTx(from, &tx), r)
 }
@@ -159,7 +159,7 @@ func (n *Node) upgrade() replica.Upgrade {
 	hasVersion2 := n.Genesis.Params.Version() >= 2 || n.version2From > 0 && n.Height >= n.version2From
 	switch {
 	case n.Faulty && n.Now < n.upgradeAt:
-	case n.cfg.Version4 > 0 && n.Books.Version >= chain.Version3:
+	case n.cfg.Version4 > 0 && n.Reference.Version >= chain.Version3:
 		return replica.Upgrade{Version: chain.Version4, Height: n.cfg.Version4}
 	case n.cfg.Version3 > 0 && hasVersion2:
 		return replica.Upgrade{Version: chain.Version3, Height: n.cfg.Version3}

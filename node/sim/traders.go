@@ -21,21 +21,21 @@ const (
 func (s *Simulation) Trader(i int) chain.Address { return s.traders[i].Public() }
 
 // Assets lists the issued assets, ascending.
-func (s *Simulation) Assets() []chain.AssetID { return slices.Sorted(maps.Keys(s.Books.Assets)) }
+func (s *Simulation) Assets() []chain.AssetID { return slices.Sorted(maps.Keys(s.Reference.Assets)) }
 
 // Serial is how often the keys of an account were changed.
 func (s *Simulation) Serial(account chain.Address) uint64 {
-	if a := s.Books.Accounts[account]; a != nil {
+	if a := s.Reference.Accounts[account]; a != nil {
 		return a.Serial
 	}
 	return 0
 }
 
-// Signers are enough keys for a transaction, according to the books.
+// Signers are enough keys for a transaction, according to the reference.
 func (s *Simulation) Signers(tx *chain.Tx) (signers []chain.Signer) {
 	agreement, err := tx.Agreement(chain.Directory{
-		Issuer: func(id chain.AssetID) (chain.Address, error) { return s.Books.Assets[id].Issuer, nil },
-		Keys:   func(a chain.Address) (chain.Keys, error) { return s.Books.KeysOf(a), nil },
+		Issuer: func(id chain.AssetID) (chain.Address, error) { return s.Reference.Assets[id].Issuer, nil },
+		Keys:   func(a chain.Address) (chain.Keys, error) { return s.Reference.KeysOf(a), nil },
 	})
 	if err != nil {
 		panic(err) // the caller made a malformed transaction
@@ -55,7 +55,7 @@ func (s *Simulation) Signers(tx *chain.Tx) (signers []chain.Signer) {
 // expires soon.
 func (s *Simulation) Approve(tx chain.Tx, signers ...chain.Signer) *chain.SignedTx {
 	if tx.Fee == 0 {
-		tx.Fee = s.Books.Next.MinFee * tx.Weight(len(signers))
+		tx.Fee = s.Reference.Next.MinFee * tx.Weight(len(signers))
 	}
 	if tx.ValidUntil == 0 {
 		tx.ValidUntil = s.Now + 20_000

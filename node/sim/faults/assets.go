@@ -32,7 +32,7 @@ var assets = group(assetsGroup,
 			}
 
 			tx := chain.Tx{Kind: chain.TxTransfer, From: bank, Nonce: f.anyTicket(), To: f.Trader(sim.Suspect), Amount: 1}
-			for _, key := range f.Books.KeysOf(bank).Keys {
+			for _, key := range f.Reference.KeysOf(bank).Keys {
 				signed := f.Approve(tx, chain.Signer{Account: bank, Key: key})
 				f.Submit(chain.Encode(&chain.SignedTx{Tx: signed.Tx}), f.Rand)
 				f.Submit(chain.Encode(signed), f.Rand)
@@ -43,7 +43,7 @@ var assets = group(assetsGroup,
 
 	recurring("validator-changes-keys", "a validator's account gets another key: only the node key can enter the set", 50, 1000,
 		func(f *injector) uint64 {
-			if f.Books.Version < chain.Version3 {
+			if f.Reference.Version < chain.Version3 {
 				return 500
 			}
 
@@ -71,7 +71,7 @@ func (r random) anyTheft(s *sim.Simulation) []byte {
 	}
 	signed := theft.sign(&thief{
 		Simulation: s, asset: issued[0], bank: bank, suspect: s.Trader(sim.Suspect),
-		stolen: chain.Signer{Account: bank, Key: s.Books.KeysOf(bank).Keys[0]},
+		stolen: chain.Signer{Account: bank, Key: s.Reference.KeysOf(bank).Keys[0]},
 		tx:     chain.Tx{From: bank, Nonce: r.anyTicket(), Memo: []byte(sim.AttackPrefix + theft.name)},
 	})
 	if signed == nil {

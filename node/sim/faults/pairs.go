@@ -135,8 +135,8 @@ func watchLiveness(s *sim.Simulation) {
 		canContinue := hasRunningQuorum(s, isMember)
 
 		stalled += every
-		if s.Books.Height > height || !canContinue {
-			height, stalled = s.Books.Height, 0
+		if s.Reference.Height > height || !canContinue {
+			height, stalled = s.Reference.Height, 0
 		}
 		if stalled > longestStall {
 			s.ReportViolation("liveness: the chain stays at height %d, although more than two thirds of the stake run", height)

@@ -109,7 +109,7 @@ func TestAFailureDuringALongRebootDoesNotHaltTheChain(t *testing.T) {
 	cfg.Faults = []sim.Fault{condition("long reboot", "", func(f *injector, n *sim.Node) {
 		f.Later(1000, func() { n.Stop(95_000) })
 		f.Later(95_000, func() {
-			heightAtFailure = f.Books.Height
+			heightAtFailure = f.Reference.Height
 			f.Nodes[1].Stop(20_000)
 		})
 	})}

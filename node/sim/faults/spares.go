@@ -105,7 +105,7 @@ func (p *sparePhase) planTrouble(n *sim.Node) {
 		p.Later(begins, func() { p.end(n, rebootTime) })
 		if trouble == "trails" {
 			p.allKeepPace = false
-			p.Later(begins+rebootTime, func() { p.prunedTo[n] = p.Books.Height })
+			p.Later(begins+rebootTime, func() { p.prunedTo[n] = p.Reference.Height })
 		}
 	}
 }
@@ -140,14 +140,14 @@ func (p *sparePhase) actOnClaim() {
 
 	running := slices.DeleteFunc(slices.Clone(p.Validators()), func(n *sim.Node) bool { return !n.Runs() })
 	heaviest := slices.MaxFunc(running, func(a, b *sim.Node) int { return cmp.Compare(a.Stake, b.Stake) })
-	victim, height := oneOf(p.random, heaviest, oneOf(p.random, running...)), p.Books.Height
+	victim, height := oneOf(p.random, heaviest, oneOf(p.random, running...)), p.Reference.Height
 	p.end(victim, p.ends-p.Now)
 	p.injected()
 
 	p.Later(checkTime, func() {
-		if p.Books.Height < height+2 { // the victim may have voted for the first
+		if p.Reference.Height < height+2 { // the victim may have voted for the first
 			p.ReportViolation("status: %s said that the chain is fault tolerant, and it has halted at height %d without %s",
-				claimant.Name, p.Books.Height, victim.Name)
+				claimant.Name, p.Reference.Height, victim.Name)
 		}
 	})
 }

@@ -96,7 +96,7 @@ var staking = group(stakeGroup,
 			n := oneOf(f.random, f.Validators()...)
 			b := bond{1 + f.IntN(sim.Clients-1), n.Index}
 			amount := f.Uint64N(most + 1)
-			if f.Books.Version == 1 { // nothing leaves
+			if f.Reference.Version == 1 { // nothing leaves
 				amount = amount/20 + 1
 				if n.Expect(amount) {
 					f.Act(f.Client(b.client), chain.Tx{Kind: chain.TxStake, To: n.Address(), Amount: amount}, f.Rand)
@@ -123,7 +123,7 @@ var staking = group(stakeGroup,
 		target, until := uint64(0), uint64(0)
 		f.While(f.lasting(50, 3000), func() uint64 {
 			switch {
-			case f.Books.Version == 1:
+			case f.Reference.Version == 1:
 				return 1000
 			case n == nil:
 				n = f.pick(f.Validators())
@@ -132,17 +132,17 @@ var staking = group(stakeGroup,
 					return f.lasting(500, 5000)
 				}
 				target, until = 0, 0
-			case until == 0 && !f.Books.Members[n.Address()]: // it is gone
+			case until == 0 && !f.Reference.Members[n.Address()]: // it is gone
 				f.injected()
 				until = f.Now + f.lasting(100, 20_000)
 			case until > 0 && f.Now >= until:
 				target = n.Stake
-				if f.Books.Members[n.Address()] { // it is back
+				if f.Reference.Members[n.Address()] { // it is back
 					n = nil
 					return f.lasting(500, 10_000)
 				}
 			}
-			if have := f.Books.BondValue(n.Address(), n.Address()).Uint64(); have < target || target == 0 && have > 0 {
+			if have := f.Reference.BondValue(n.Address(), n.Address()).Uint64(); have < target || target == 0 && have > 0 {
 				f.Act(n.Account, chain.Tx{Kind: chain.TxAdjust, To: n.Address(), Amount: target, Payload: chain.TargetPayload(target)}, f.Rand)
 			}
 			return 300
@@ -150,22 +150,22 @@ var staking = group(stakeGroup,
 	}),
 
 	recurring("decisions", "the authority, or the validators together, change parameters, and suspend and readmit validators", 50, 5000, func(f *injector) uint64 {
-		books, tx := f.Books, chain.Tx{Kind: chain.TxDecide}
-		if books.Version == 1 {
+		state, tx := f.Reference, chain.Tx{Kind: chain.TxDecide}
+		if state.Version == 1 {
 			return 1000
 		}
 		if f.IntN(2) == 0 {
-			p := f.otherRules(books.Next)
-			tx.Payload = chain.ParamsPayload(&books.Next, &p)
+			p := f.otherRules(state.Next)
+			tx.Payload = chain.ParamsPayload(&state.Next, &p)
 		} else {
 			n := oneOf(f.random, f.Nodes...)
-			v := books.Validators[n.Address()]
+			v := state.Validators[n.Address()]
 			if v == nil || !v.Suspended && !n.MarkImpaired() { // a suspended one counts as faulty, like one that has left
 				return f.lasting(50, 1000)
 			}
 			tx.To, tx.Payload = n.Address(), chain.BarredPayload(!v.Suspended)
 		}
-		if books.Params.Authority.IsZero() {
+		if state.Params.Authority.IsZero() {
 			for _, n := range f.Validators() {
 				f.Act(n.Account, tx, f.Rand)
 			}

@@ -45,7 +45,7 @@ var thefts = []theft{
 	}},
 	{"a used ticket", func(t *thief) *chain.SignedTx {
 		t.tx.Nonce = 0
-		for used := range t.Books.Tickets { // the maximum does not depend on the order
+		for used := range t.Reference.Tickets { // the maximum does not depend on the order
 			if used.Account == t.bank {
 				t.tx.Nonce = max(t.tx.Nonce, used.Nonce)
 			}
@@ -69,13 +69,13 @@ var thefts = []theft{
 		return t.Approve(tx, t.stolen)
 	}},
 	{"a frozen unit", func(t *thief) *chain.SignedTx {
-		if !t.Books.HoldingOf(t.suspect, t.asset).Frozen {
+		if !t.Reference.HoldingOf(t.suspect, t.asset).Frozen {
 			return nil
 		}
 		return t.agreed(t.deal(1, chain.Part{From: t.suspect, To: t.bank, Asset: t.asset, Amount: 1}))
 	}},
 	{"a hundred parts for one fee", func(t *thief) *chain.SignedTx {
-		t.tx.Fee = 2 * t.Books.Next.MinFee // for one part and the approval
+		t.tx.Fee = 2 * t.Reference.Next.MinFee // for one part and the approval
 		if t.tx.Fee == 0 {
 			return nil
 		}

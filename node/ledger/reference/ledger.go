@@ -1,4 +1,4 @@
-package books
+package reference
 
 import (
 	"fmt"
@@ -8,13 +8,13 @@ import (
 	"github.com/posnet/posnet/node/stake"
 )
 
-// ReferenceLedger are the state of a chain after a block: section 14 of docs/protocol.md.
-type ReferenceLedger struct {
+// Ledger is the state of a chain after a block: section 14 of docs/protocol.md.
+type Ledger struct {
 	Version uint64 // of the rules of the last block
 	Height  uint64
 	Time    uint64
 	Seed    chain.Hash // of Height
-	Supply  Int        // all there is: see [ReferenceLedger.Sum]
+	Supply  Int        // all there is: see [Ledger.Sum]
 	// Params are those of the last block, and Next those that the next one obeys.
 	Params, Next chain.Params
 
@@ -105,9 +105,9 @@ type SetFrom struct {
 	Set  *stake.Set
 }
 
-// Open begins the books of a chain.
-func Open(g *chain.Genesis) (*ReferenceLedger, error) {
-	b := &ReferenceLedger{
+// Open begins the ledger of a chain.
+func Open(g *chain.Genesis) (*Ledger, error) {
+	b := &Ledger{
 		genesis: g.Hash(), Version: 1, Time: g.Time, Seed: stake.GenesisSeed(g.Hash()), Params: g.Params, Next: g.Params,
 		Accounts: map[chain.Address]*Account{}, Validators: map[chain.Address]*Validator{},
 		Bonds: map[Bonding]*Bond{}, Members: map[chain.Address]bool{}, MarkTime: g.Time,
@@ -142,8 +142,8 @@ func Open(g *chain.Genesis) (*ReferenceLedger, error) {
 	return b, nil
 }
 
-// Add applies the next block. After an error the books are unusable: one transaction that cannot be applied makes its block invalid.
-func (b *ReferenceLedger) Add(block *chain.Block) error {
+// Add applies the next block. After an error the ledger is unusable: one transaction that cannot be applied makes its block invalid.
+func (b *Ledger) Add(block *chain.Block) error {
 	r := block.Recovery()
 	if r != nil && b.Version == 1 {
 		return fmt.Errorf("block %d has a recovery record, and its parent has version 1", block.Header.Height)
@@ -185,7 +185,7 @@ func (b *ReferenceLedger) Add(block *chain.Block) error {
 }
 
 // draw computes the seed after the block: section 6.
-func (b *ReferenceLedger) draw(h *chain.Header) error {
+func (b *Ledger) draw(h *chain.Header) error {
 	if h.Round > 0 {
 		b.Seed = stake.NextSeed(b.Seed, nil)
 		return nil
@@ -199,7 +199,7 @@ func (b *ReferenceLedger) draw(h *chain.Header) error {
 }
 
 // open begins a block with its header fields and its parameters.
-func (b *ReferenceLedger) open(h *chain.Header) {
+func (b *Ledger) open(h *chain.Header) {
 	upgraded := b.Version == 1 && h.Version == 2
 	b.periods = 0
 	if b.Version >= 3 { // and so the parent is a block of version 3 or later
@@ -224,19 +224,19 @@ func (b *ReferenceLedger) open(h *chain.Header) {
 }
 
 // ago is the first height that is not too many blocks ago for evidence.
-func (b *ReferenceLedger) ago() uint64 {
+func (b *Ledger) ago() uint64 {
 	return b.Height - min(b.Height, b.Params.EvidenceMaxAge)
 }
 
 // tick keeps the time: blocks are no clock.
-func (b *ReferenceLedger) tick() {
+func (b *Ledger) tick() {
 	if b.Version > 1 && b.Time >= b.MarkTime+b.Params.Staking.Unbonding {
 		b.Past, b.Mark, b.MarkTime = b.Mark, b.Height, b.Time
 	}
 }
 
 // pay adds to a balance. An amount of 0 creates no account.
-func (b *ReferenceLedger) pay(to chain.Address, amount Int) {
+func (b *Ledger) pay(to chain.Address, amount Int) {
 	if amount.IsZero() {
 		return
 	}
@@ -245,7 +245,7 @@ func (b *ReferenceLedger) pay(to chain.Address, amount Int) {
 }
 
 // account is the record of an account, which is created if necessary.
-func (b *ReferenceLedger) account(a chain.Address) *Account {
+func (b *Ledger) account(a chain.Address) *Account {
 	if b.Accounts[a] == nil {
 		b.Accounts[a] = &Account{}
 	}
@@ -253,7 +253,7 @@ func (b *ReferenceLedger) account(a chain.Address) *Account {
 }
 
 // Sum adds up all money: balances, bonded stake, income due, the queue and the pot. It always equals Supply.
-func (b *ReferenceLedger) Sum() Int {
+func (b *Ledger) Sum() Int {
 	sum := b.Pot
 	for _, a := range b.Accounts {
 		sum = sum.Plus(a.Balance)
@@ -268,4 +268,4 @@ func (b *ReferenceLedger) Sum() Int {
 }
 
 // burn removes money from the supply; its owner has been charged.
-func (b *ReferenceLedger) burn(amount Int) { b.Supply = b.Supply.Minus(amount) }
+func (b *Ledger) burn(amount Int) { b.Supply = b.Supply.Minus(amount) }

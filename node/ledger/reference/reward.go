@@ -1,7 +1,7 @@
-package books
+package reference
 
 // reward mints what the block at hand may, and returns the part of its income that is not fees: section 12.
-func (b *ReferenceLedger) reward() Int {
+func (b *Ledger) reward() Int {
 	blockReward := N(b.Params.BlockReward)
 	if b.Version < 3 {
 		return b.mint(blockReward)
@@ -19,7 +19,7 @@ func (b *ReferenceLedger) reward() Int {
 }
 
 // mint raises the supply by an amount, or up to the maximum, and returns by how much.
-func (b *ReferenceLedger) mint(amount Int) Int {
+func (b *Ledger) mint(amount Int) Int {
 	minted := least(amount, maxSupply.Minus(b.Supply))
 	b.Supply = b.Supply.Plus(minted)
 	return minted

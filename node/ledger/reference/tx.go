@@ -1,4 +1,4 @@
-package books
+package reference
 
 import (
 	"slices"
@@ -8,7 +8,7 @@ import (
 )
 
 // apply applies the transaction with this index in its block, with the checks in the order of section 5.
-func (b *ReferenceLedger) apply(raw []byte, index int) error {
+func (b *Ledger) apply(raw []byte, index int) error {
 	signed, n, err := decode(raw)
 	if err != nil {
 		return err
@@ -65,7 +65,7 @@ func decode(raw []byte) (*chain.SignedTx, name, error) {
 }
 
 // checkForm makes the checks of form that depend on the version.
-func (b *ReferenceLedger) checkForm(s *chain.SignedTx, size int) error {
+func (b *Ledger) checkForm(s *chain.SignedTx, size int) error {
 	t := &s.Tx
 	switch old := b.Version < 3; {
 	case b.Version < 4 && len(t.Name) > 0:
@@ -85,7 +85,7 @@ func (b *ReferenceLedger) checkForm(s *chain.SignedTx, size int) error {
 }
 
 // checkFee requires the least fee for each unit of weight.
-func (b *ReferenceLedger) checkFee(s *chain.SignedTx) error {
+func (b *Ledger) checkFee(s *chain.SignedTx) error {
 	parts, err := partsOf(&s.Tx)
 	if err != nil {
 		return err
@@ -100,7 +100,7 @@ func (b *ReferenceLedger) checkFee(s *chain.SignedTx) error {
 }
 
 // charge takes POS from a balance. Even an amount of 0 creates the account.
-func (b *ReferenceLedger) charge(account chain.Address, amount Int) error {
+func (b *Ledger) charge(account chain.Address, amount Int) error {
 	a := b.account(account)
 	if a.Balance.Less(amount) {
 		return chain.Refuse(chain.RefusedBalance, "it needs %s, and the account has %s", amount, a.Balance)
@@ -110,7 +110,7 @@ func (b *ReferenceLedger) charge(account chain.Address, amount Int) error {
 }
 
 // effect does what the kind is for.
-func (b *ReferenceLedger) effect(t *chain.Tx, index int) error {
+func (b *Ledger) effect(t *chain.Tx, index int) error {
 	if t.Kind > chain.TxStake && b.Version == 1 {
 		return chain.Refuse(chain.RefusedUnknownKind, "version 1 has no transactions of kind %s", t.Kind)
 	}
@@ -146,7 +146,7 @@ func (b *ReferenceLedger) effect(t *chain.Tx, index int) error {
 }
 
 // expired reports whether the current block is after a last valid height, or from 2^40 on a last valid time.
-func (b *ReferenceLedger) expired(until uint64) bool {
+func (b *Ledger) expired(until uint64) bool {
 	if until >= 1<<40 && b.Version > 1 {
 		return b.Time > until
 	}
@@ -154,7 +154,7 @@ func (b *ReferenceLedger) expired(until uint64) bool {
 }
 
 // register makes the sender a validator without stake.
-func (b *ReferenceLedger) register(t *chain.Tx) error {
+func (b *Ledger) register(t *chain.Tx) error {
 	if b.Validators[t.From] != nil {
 		return chain.Refuse(chain.RefusedRegistered, "the account is a validator already")
 	}
@@ -170,7 +170,7 @@ func (b *ReferenceLedger) register(t *chain.Tx) error {
 }
 
 // checkNewKeys requires that the keys of a new validator are usable, distinct and unregistered.
-func (b *ReferenceLedger) checkNewKeys(validator chain.Address, k chain.ValidatorKeys) error {
+func (b *Ledger) checkNewKeys(validator chain.Address, k chain.ValidatorKeys) error {
 	if err := k.Distinct(validator); err != nil {
 		return chain.Refuse(chain.RefusedKeyInUse, "%v", err)
 	}

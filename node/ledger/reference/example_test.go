@@ -1,4 +1,4 @@
-package books
+package reference
 
 import (
 	"bytes"
@@ -27,7 +27,7 @@ func TestWorkedExamplesOfVersions3And4(t *testing.T) {
 
 func checkExample(t *testing.T, version int, text string) {
 	t.Helper()
-	const command = "go test ./node/ledger/books -run WorkedExample -rewrite"
+	const command = "go test ./node/ledger/reference -run WorkedExample -rewrite"
 	exampleBegin := fmt.Sprintf("<!-- example of version %d: written by `%s` -->\n```text\n", version, command)
 	exampleEnd := fmt.Sprintf("```\n<!-- end of the example of version %d -->\n", version)
 
@@ -46,7 +46,7 @@ func checkExample(t *testing.T, version int, text string) {
 			t.Fatal(err)
 		}
 	} else if old != text {
-		t.Errorf("the example of %s is stale; the books give:\n%s", protocolPage, text)
+		t.Errorf("the example of %s is stale; the reference gives:\n%s", protocolPage, text)
 	}
 }
 
@@ -54,13 +54,13 @@ func exampleOfVersion3(t *testing.T) string {
 	t.Helper()
 	e := newExample(t, 3)
 	e.WriteString("Genesis\n")
-	e.hex("genesis hash", e.books.genesis[:])
-	e.hex("state root 0", stateRoot(e.books.State()))
+	e.hex("genesis hash", e.reference.genesis[:])
+	e.hex("state root 0", stateRoot(e.reference.State()))
 
 	a, b, c := address(0x10), address(0x20), address(0x30)
 	euro := chain.AssetAt(1, 0)
 
-	ticket, err := chain.TicketFor(e.books.genesis, "trade-1")
+	ticket, err := chain.TicketFor(e.reference.genesis, "trade-1")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -98,8 +98,8 @@ func exampleOfVersion4(t *testing.T) string {
 	tags := map[string]Tag{}
 	e.WriteString("Names\n")
 	for _, text := range []string{"bill-7", "bill-7#1", "may", "may#1", "may#2"} {
-		tags[text] = tagOf([]byte("posnet/ticket/v1"), e.books.genesis[:], []byte(text))
-		if got := chain.NameTag(e.books.genesis, text); Tag(got) != tags[text] {
+		tags[text] = tagOf([]byte("posnet/ticket/v1"), e.reference.genesis[:], []byte(text))
+		if got := chain.NameTag(e.reference.genesis, text); Tag(got) != tags[text] {
 			t.Errorf("the tag of %s is %x, and package chain gives %s", text, tags[text], got)
 		}
 		fmt.Fprintf(e, "  %-22s tag %x, ticket %d\n", text, tags[text], tags[text].ticket())
@@ -163,11 +163,11 @@ type by struct{ account, key byte }
 // example is a chain and the text that describes it.
 type example struct {
 	strings.Builder
-	t       *testing.T
-	version uint64 // of every block
-	books   *ReferenceLedger
-	vrfKeys map[chain.Address]keys.PrivateKey
-	txs     [][]byte // of the next block
+	t         *testing.T
+	version   uint64 // of every block
+	reference *Ledger
+	vrfKeys   map[chain.Address]keys.PrivateKey
+	txs       [][]byte // of the next block
 }
 
 func newExample(t *testing.T, version uint64) *example {
@@ -187,7 +187,7 @@ func newExample(t *testing.T, version uint64) *example {
 	g.Sort()
 
 	var err error
-	e.books, err = Open(g)
+	e.reference, err = Open(g)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -196,14 +196,14 @@ func newExample(t *testing.T, version uint64) *example {
 
 // tx approves a transaction with the least fee, for the next block.
 func (e *example) tx(title string, tx chain.Tx, approvals ...by) {
-	tx.Fee = e.books.Next.MinFee * tx.Weight(len(approvals))
+	tx.Fee = e.reference.Next.MinFee * tx.Weight(len(approvals))
 	tx.ValidUntil = 100
 	id := tx.ID()
 
 	signed := chain.SignedTx{Tx: tx}
 	for _, a := range approvals {
 		signer := chain.Signer{Account: address(a.account), Key: address(a.key)}
-		signed.Approvals = append(signed.Approvals, chain.Approve(e.books.genesis, id, signer, key(a.key).Sign))
+		signed.Approvals = append(signed.Approvals, chain.Approve(e.reference.genesis, id, signer, key(a.key).Sign))
 	}
 	chain.SortApprovals(signed.Approvals)
 	raw := chain.Encode(&signed)
@@ -216,7 +216,7 @@ func (e *example) tx(title string, tx chain.Tx, approvals ...by) {
 
 // block adds a block, so many milliseconds after its parent.
 func (e *example) block(after uint64) {
-	b := e.books
+	b := e.reference
 	height := b.Height + 1
 	set := b.SetOf(height)
 	forger := set.At(set.Winner(b.Seed, height, 0)).Address

@@ -1,4 +1,4 @@
-package books
+package reference
 
 import (
 	"encoding/binary"
@@ -6,8 +6,8 @@ import (
 	"github.com/posnet/posnet/node/chain"
 )
 
-// valueV3 is [ReferenceLedger.Value] for the records that came with versions 3 and 4.
-func (b *ReferenceLedger) valueV3(letter byte, about []byte) []byte {
+// valueV3 is [Ledger.Value] for the records that came with versions 3 and 4.
+func (b *Ledger) valueV3(letter byte, about []byte) []byte {
 	switch letter {
 	case 'm':
 		if k, ok := b.Keys[chain.Address(about)]; ok {
@@ -53,7 +53,7 @@ func (h Holding) encode() []byte {
 }
 
 // keysV3 lists the keys of the records that came with versions 3 and 4.
-func (b *ReferenceLedger) keysV3() []string {
+func (b *Ledger) keysV3() []string {
 	var keys []string
 	for a := range b.Keys {
 		keys = append(keys, "m"+string(a[:]))

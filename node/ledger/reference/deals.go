@@ -1,4 +1,4 @@
-package books
+package reference
 
 import "github.com/posnet/posnet/node/chain"
 
@@ -11,7 +11,7 @@ func partsOf(t *chain.Tx) ([]chain.Part, error) {
 }
 
 // deal debits all parts, then credits all parts: section 5, "Deals".
-func (b *ReferenceLedger) deal(t *chain.Tx) error {
+func (b *Ledger) deal(t *chain.Tx) error {
 	parts, err := t.Parts()
 	if err != nil {
 		return err
@@ -43,7 +43,7 @@ func (b *ReferenceLedger) deal(t *chain.Tx) error {
 	return nil
 }
 
-func (b *ReferenceLedger) debit(giver Holder, amount Int) error {
+func (b *Ledger) debit(giver Holder, amount Int) error {
 	switch {
 	case giver.Asset == 0:
 		return b.charge(giver.Account, amount)
@@ -55,7 +55,7 @@ func (b *ReferenceLedger) debit(giver Holder, amount Int) error {
 	return b.lower(giver, amount)
 }
 
-func (b *ReferenceLedger) credit(receiver Holder, amount Int) error {
+func (b *Ledger) credit(receiver Holder, amount Int) error {
 	switch {
 	case receiver.Asset == 0:
 		b.pay(receiver.Account, amount)

@@ -1,4 +1,4 @@
-package books
+package reference
 
 import (
 	"errors"
@@ -12,7 +12,7 @@ import (
 // A recovery record replaces the validator set: section 19. Whether the owners have adopted it cannot be seen in the blocks.
 
 // recoverChain begins the block of a record.
-func (b *ReferenceLedger) recoverChain(r *chain.Recovery, h *chain.Header) error {
+func (b *Ledger) recoverChain(r *chain.Recovery, h *chain.Header) error {
 	members, err := membersOf(r)
 	if err != nil {
 		return err
@@ -54,7 +54,7 @@ func membersOf(r *chain.Recovery) (*stake.Set, error) {
 }
 
 // checkOpens requires that a header is that of the record's block.
-func (b *ReferenceLedger) checkOpens(r *chain.Recovery, h *chain.Header, members *stake.Set) error {
+func (b *Ledger) checkOpens(r *chain.Recovery, h *chain.Header, members *stake.Set) error {
 	height, follows := r.Height, h.Parent == r.Parent
 	if r.Carried != nil {
 		height, follows = r.Height+1, h.Parent == r.Carried.BlockHash && b.parent == r.Parent
@@ -76,7 +76,7 @@ func (b *ReferenceLedger) checkOpens(r *chain.Recovery, h *chain.Header, members
 }
 
 // nextWeights has the members whose next weight is not 0.
-func (b *ReferenceLedger) nextWeights(r *chain.Recovery) map[chain.Address]Int {
+func (b *Ledger) nextWeights(r *chain.Recovery) map[chain.Address]Int {
 	lostOf := map[chain.Address]chain.Address{}
 	for _, heir := range r.Heirs {
 		lostOf[heir.Address] = heir.Lost
@@ -96,7 +96,7 @@ func (b *ReferenceLedger) nextWeights(r *chain.Recovery) map[chain.Address]Int {
 }
 
 // inherit registers an heir, and moves the bonds of its lost validator to it.
-func (b *ReferenceLedger) inherit(heir chain.Heir, k chain.ValidatorKeys) error {
+func (b *Ledger) inherit(heir chain.Heir, k chain.ValidatorKeys) error {
 	lost := b.Validators[heir.Lost]
 	if lost == nil || b.Validators[heir.Address] != nil {
 		return fmt.Errorf("%s is not a validator, or its heir %s is one", heir.Lost, heir.Address)
@@ -130,7 +130,7 @@ func (b *ReferenceLedger) inherit(heir chain.Heir, k chain.ValidatorKeys) error 
 }
 
 // replaceSets lets the members act at once, and gives them their next weights in the latest set.
-func (b *ReferenceLedger) replaceSets(members *stake.Set, next map[chain.Address]Int) {
+func (b *Ledger) replaceSets(members *stake.Set, next map[chain.Address]Int) {
 	var earlier []SetFrom
 	for _, s := range b.Sets {
 		if s.From < b.Height {
@@ -151,7 +151,7 @@ func (b *ReferenceLedger) replaceSets(members *stake.Set, next map[chain.Address
 }
 
 // weight is that of a member in the latest set.
-func (b *ReferenceLedger) weight(member chain.Address) Int {
+func (b *Ledger) weight(member chain.Address) Int {
 	if weight, ok := b.recovered[member]; ok {
 		return weight
 	}

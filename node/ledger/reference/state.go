@@ -1,4 +1,4 @@
-package books
+package reference
 
 import (
 	"bytes"
@@ -12,7 +12,7 @@ import (
 // The state of a chain is pairs of a key and a value: section 14.
 
 // Value is the value of a key in the state; nil: there is none.
-func (b *ReferenceLedger) Value(key []byte) []byte {
+func (b *Ledger) Value(key []byte) []byte {
 	about := key[1:]
 	switch key[0] {
 	case 'a':
@@ -55,7 +55,7 @@ func (b *ReferenceLedger) Value(key []byte) []byte {
 }
 
 // State is all of the state, by key.
-func (b *ReferenceLedger) State() map[string][]byte {
+func (b *Ledger) State() map[string][]byte {
 	keys := append(b.keysV3(), "q", "d", "s", "p", "t")
 	for a := range b.Accounts {
 		keys = append(keys, "a"+string(a[:]))
@@ -91,7 +91,7 @@ func (a *Account) encode() []byte {
 	return chain.Encode(fields)
 }
 
-func (b *ReferenceLedger) system() []byte {
+func (b *Ledger) system() []byte {
 	fields := []any{b.Height, b.Time, b.Seed, b.Supply.Uint64()}
 	if b.Version >= 3 {
 		fields = append(fields, []any{b.Version, b.Pot.Uint64()})
@@ -122,7 +122,7 @@ func (b *Bond) encode() []byte {
 // halves writes a number below 2^128 as two.
 func halves(a Int) []uint64 { return []uint64{a.Over(two64).Uint64(), a.Mod(two64).Uint64()} }
 
-func (b *ReferenceLedger) sets() []byte {
+func (b *Ledger) sets() []byte {
 	pairs := []any{}
 	for _, s := range b.Sets {
 		pairs = append(pairs, []any{s.From, s.Set.Encode()})
@@ -130,7 +130,7 @@ func (b *ReferenceLedger) sets() []byte {
 	return chain.Encode(pairs)
 }
 
-func (b *ReferenceLedger) votes() []byte {
+func (b *Ledger) votes() []byte {
 	if b.Votes == nil {
 		return nil
 	}

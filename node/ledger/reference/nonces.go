@@ -1,4 +1,4 @@
-package books
+package reference
 
 import "github.com/posnet/posnet/node/chain"
 
@@ -19,10 +19,10 @@ type TicketUse struct {
 	Unpaid       uint64
 }
 
-func (b *ReferenceLedger) isTicket(nonce uint64) bool { return b.Version >= 3 && nonce >= 1<<52 }
+func (b *Ledger) isTicket(nonce uint64) bool { return b.Version >= 3 && nonce >= 1<<52 }
 
 // useNonce uses up the nonce or ticket of a transaction.
-func (b *ReferenceLedger) useNonce(t *chain.Tx, n name) error {
+func (b *Ledger) useNonce(t *chain.Tx, n name) error {
 	if n.form != nameless {
 		return b.useName(t, n)
 	}

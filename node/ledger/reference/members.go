@@ -1,4 +1,4 @@
-package books
+package reference
 
 import (
 	"bytes"
@@ -15,7 +15,7 @@ func room(p *chain.Params) int {
 }
 
 // join adds a validator with its first stake to the set, in version 1. Members that left in the same block still take up room.
-func (b *ReferenceLedger) join(validator chain.Address) error {
+func (b *Ledger) join(validator chain.Address) error {
 	b.Members[validator] = true
 	taken := len(b.Members)
 	for i, before := 0, b.Sets[len(b.Sets)-1].Set; i < before.Len(); i++ {
@@ -30,7 +30,7 @@ func (b *ReferenceLedger) join(validator chain.Address) error {
 }
 
 // enter lets a validator join the latest set: section 7.
-func (b *ReferenceLedger) enter(validator chain.Address) error {
+func (b *Ledger) enter(validator chain.Address) error {
 	v := b.Validators[validator]
 	switch {
 	case v == nil:
@@ -58,7 +58,7 @@ func (b *ReferenceLedger) enter(validator chain.Address) error {
 }
 
 // lightest is the member with the least weight, of equals the one with the highest address.
-func (b *ReferenceLedger) lightest() (found chain.Address) {
+func (b *Ledger) lightest() (found chain.Address) {
 	for a := range b.Members {
 		if found.IsZero() {
 			found = a
@@ -72,7 +72,7 @@ func (b *ReferenceLedger) lightest() (found chain.Address) {
 }
 
 // leave removes a validator from the latest set, unless it is the last one.
-func (b *ReferenceLedger) leave(validator chain.Address) error {
+func (b *Ledger) leave(validator chain.Address) error {
 	if b.Members[validator] && len(b.Members) == 1 {
 		return chain.Refuse(chain.RefusedLast, "%s is the last member of the validator set", validator)
 	}
@@ -81,13 +81,13 @@ func (b *ReferenceLedger) leave(validator chain.Address) error {
 }
 
 // weigh gives a validator the weight that is bonded to it.
-func (b *ReferenceLedger) weigh(validator chain.Address) error {
+func (b *Ledger) weigh(validator chain.Address) error {
 	delete(b.recovered, validator)
 	return b.leaveIfLight(validator)
 }
 
 // leaveIfLight removes a member with too little weight.
-func (b *ReferenceLedger) leaveIfLight(validator chain.Address) error {
+func (b *Ledger) leaveIfLight(validator chain.Address) error {
 	if !b.weight(validator).Less(N(b.Next.Staking.MinStake)) {
 		return nil
 	}
@@ -95,7 +95,7 @@ func (b *ReferenceLedger) leaveIfLight(validator chain.Address) error {
 }
 
 // punish burns stake of a validator that contradicted itself, and jails it: section 11. The signatures were verified before.
-func (b *ReferenceLedger) punish(e *chain.Evidence) error {
+func (b *Ledger) punish(e *chain.Evidence) error {
 	one, _, err := e.Claims(b.genesis)
 	if err != nil {
 		return err
@@ -117,20 +117,20 @@ func (b *ReferenceLedger) punish(e *chain.Evidence) error {
 }
 
 // latest is the latest set, each member with its weight.
-func (b *ReferenceLedger) latest() *stake.Set {
+func (b *Ledger) latest() *stake.Set {
 	var members []stake.Validator
 	for a := range b.Members {
 		members = append(members, stake.Validator{Address: a, Keys: b.Validators[a].Keys, Stake: b.weight(a).Uint64()})
 	}
 	set, err := stake.NewSet(members)
 	if err != nil {
-		panic(fmt.Sprintf("books: block %d leaves no validator set: %v", b.Height, err))
+		panic(fmt.Sprintf("reference: block %d leaves no validator set: %v", b.Height, err))
 	}
 	return set
 }
 
 // changeSet records from which height the latest set acts, and drops past sets.
-func (b *ReferenceLedger) changeSet() {
+func (b *Ledger) changeSet() {
 	if set := b.latest(); set.Hash() != b.Sets[len(b.Sets)-1].Set.Hash() {
 		b.Sets = append(b.Sets, SetFrom{b.Height + b.Params.SetDelay, set})
 	}
@@ -140,7 +140,7 @@ func (b *ReferenceLedger) changeSet() {
 }
 
 // SetOf is the validator set of a height, from the last block's on.
-func (b *ReferenceLedger) SetOf(height uint64) *stake.Set {
+func (b *Ledger) SetOf(height uint64) *stake.Set {
 	set := b.Sets[0].Set
 	for _, s := range b.Sets {
 		if s.From <= height {
@@ -151,7 +151,7 @@ func (b *ReferenceLedger) SetOf(height uint64) *stake.Set {
 }
 
 // miss counts the absence of a validator that won the first round and neither forged nor signed the previous block.
-func (b *ReferenceLedger) miss(h *chain.Header, certificate *chain.Certificate) {
+func (b *Ledger) miss(h *chain.Header, certificate *chain.Certificate) {
 	if b.Version == 1 {
 		return
 	}
@@ -174,7 +174,7 @@ func (b *ReferenceLedger) miss(h *chain.Header, certificate *chain.Certificate) 
 }
 
 // signed reports whether a validator signed the certificate of the previous block.
-func (b *ReferenceLedger) signed(c *chain.Certificate, validator chain.Address) bool {
+func (b *Ledger) signed(c *chain.Certificate, validator chain.Address) bool {
 	if c == nil {
 		return false
 	}

@@ -1,4 +1,4 @@
-package books
+package reference
 
 import (
 	"maps"
@@ -6,7 +6,7 @@ import (
 )
 
 // Clone is an independent copy, on which a block can be tried.
-func (b *ReferenceLedger) Clone() *ReferenceLedger {
+func (b *Ledger) Clone() *Ledger {
 	c := *b
 	c.Accounts = cloneRecords(b.Accounts)
 	c.Validators = cloneRecords(b.Validators)

@@ -1,4 +1,4 @@
-package books
+package reference
 
 import (
 	"bytes"
@@ -59,7 +59,7 @@ func invoiceOf(p chain.Part, n name) (chain.Hash, bool) {
 }
 
 // payInvoices is step 8.
-func (b *ReferenceLedger) payInvoices(t *chain.Tx, n name) error {
+func (b *Ledger) payInvoices(t *chain.Tx, n name) error {
 	payments, err := paymentsOf(t)
 	if err != nil || b.Version < 4 {
 		return err

@@ -1,4 +1,4 @@
-package books_test
+package reference_test
 
 import (
 	"strings"
@@ -6,7 +6,7 @@ import (
 
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/keys"
-	"github.com/posnet/posnet/node/ledger/books"
+	"github.com/posnet/posnet/node/ledger/reference"
 	"github.com/posnet/posnet/node/stake"
 )
 
@@ -47,8 +47,8 @@ func TestTheBlockOfARecordMustFollowTheHaltedChainAndBeEmpty(t *testing.T) {
 	}
 }
 
-// recoveredChain returns new books, a record that carries block 2, and blocks 1 to 4 without evidence.
-func recoveredChain(t *testing.T) (*books.ReferenceLedger, *chain.Recovery, []*chain.Block) {
+// recoveredChain returns a new ledger, a record that carries block 2, and blocks 1 to 4 without evidence.
+func recoveredChain(t *testing.T) (*reference.Ledger, *chain.Recovery, []*chain.Block) {
 	t.Helper()
 	key := func(n byte) chain.PublicKey { return keys.FromSeed([32]byte{n}).Public() }
 	member := chain.RecoveryValidator{
@@ -60,7 +60,7 @@ func recoveredChain(t *testing.T) (*books.ReferenceLedger, *chain.Recovery, []*c
 		Validators: []chain.GenesisValidator{{Address: member.Address, Keys: member.Keys}},
 		Bonds:      []chain.GenesisBond{{Staker: member.Address, Validator: member.Address, Amount: member.Stake}},
 	}
-	b, err := books.Open(g)
+	b, err := reference.Open(g)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -1,4 +1,4 @@
-package books
+package reference
 
 import (
 	"maps"
@@ -9,7 +9,7 @@ import (
 )
 
 // decide applies a decision, or a vote for one: section 13.
-func (b *ReferenceLedger) decide(t *chain.Tx) error {
+func (b *Ledger) decide(t *chain.Tx) error {
 	set, authority := b.SetOf(b.Height), !b.Params.Authority.IsZero() && t.From == b.Params.Authority
 	if _, member := set.Index(t.From); !member && !authority {
 		return chain.Refuse(chain.RefusedNotEntitled, "only the authority and validators of this height decide")
@@ -43,7 +43,7 @@ func (b *ReferenceLedger) decide(t *chain.Tx) error {
 }
 
 // act carries out a decision.
-func (b *ReferenceLedger) act(t *chain.Tx) error {
+func (b *Ledger) act(t *chain.Tx) error {
 	if !t.To.IsZero() {
 		barred, err := t.Barred()
 		if err != nil {
@@ -69,7 +69,7 @@ func (b *ReferenceLedger) act(t *chain.Tx) error {
 }
 
 // checkDecision refuses invalid decisions, and votes for them.
-func (b *ReferenceLedger) checkDecision(t *chain.Tx) error {
+func (b *Ledger) checkDecision(t *chain.Tx) error {
 	if !t.To.IsZero() {
 		if b.Validators[t.To] == nil {
 			return chain.Refuse(chain.RefusedNotValidator, "%s is not a validator", t.To)
@@ -117,7 +117,7 @@ func timeouts(p *chain.Params) []uint64 {
 }
 
 // largest is the size of the largest set, present or to come.
-func (b *ReferenceLedger) largest() int {
+func (b *Ledger) largest() int {
 	n := len(b.Members)
 	for _, s := range b.Sets {
 		n = max(n, s.Set.Len())

@@ -1,4 +1,4 @@
-package books
+package reference
 
 import "github.com/posnet/posnet/node/chain"
 
@@ -25,7 +25,7 @@ type Holding struct {
 }
 
 // HoldingOf is an account's holding of an existing asset, with or without a record.
-func (b *ReferenceLedger) HoldingOf(account chain.Address, asset chain.AssetID) Holding {
+func (b *Ledger) HoldingOf(account chain.Address, asset chain.AssetID) Holding {
 	if h, ok := b.Holdings[Holder{account, asset}]; ok {
 		return h
 	}
@@ -34,7 +34,7 @@ func (b *ReferenceLedger) HoldingOf(account chain.Address, asset chain.AssetID) 
 }
 
 // AssetSum is all holdings of an asset, minus the outstanding amount. It is always 0.
-func (b *ReferenceLedger) AssetSum(asset chain.AssetID) Int {
+func (b *Ledger) AssetSum(asset chain.AssetID) Int {
 	sum := N(0)
 	for holder, h := range b.Holdings {
 		switch {
@@ -49,7 +49,7 @@ func (b *ReferenceLedger) AssetSum(asset chain.AssetID) Int {
 }
 
 // issue creates an asset, numbered by the place of the transaction.
-func (b *ReferenceLedger) issue(t *chain.Tx, index int) error {
+func (b *Ledger) issue(t *chain.Tx, index int) error {
 	i, err := t.Issue()
 	if err != nil {
 		return err
@@ -63,7 +63,7 @@ func (b *ReferenceLedger) issue(t *chain.Tx, index int) error {
 }
 
 // checkControl requires that the sender may freeze and take an asset, and that the holder can exist.
-func (b *ReferenceLedger) checkControl(t *chain.Tx, number chain.AssetID) error {
+func (b *Ledger) checkControl(t *chain.Tx, number chain.AssetID) error {
 	asset, exists := b.Assets[number]
 	if !exists {
 		return chain.Refuse(chain.RefusedNoAsset, "there is no asset %d", number)
@@ -75,7 +75,7 @@ func (b *ReferenceLedger) checkControl(t *chain.Tx, number chain.AssetID) error 
 }
 
 // freeze sets whether a holding is frozen.
-func (b *ReferenceLedger) freeze(t *chain.Tx) error {
+func (b *Ledger) freeze(t *chain.Tx) error {
 	f, err := t.Freeze()
 	if err != nil {
 		return err
@@ -91,7 +91,7 @@ func (b *ReferenceLedger) freeze(t *chain.Tx) error {
 }
 
 // take returns units of a holding, frozen or not, to their issuer.
-func (b *ReferenceLedger) take(t *chain.Tx) error {
+func (b *Ledger) take(t *chain.Tx) error {
 	take, err := t.Take()
 	if err != nil {
 		return err
@@ -107,7 +107,7 @@ func (b *ReferenceLedger) take(t *chain.Tx) error {
 }
 
 // lower subtracts from the amount of a holding, and writes its record.
-func (b *ReferenceLedger) lower(holder Holder, amount Int) error {
+func (b *Ledger) lower(holder Holder, amount Int) error {
 	h := b.HoldingOf(holder.Account, holder.Asset)
 	if h.Amount.Less(amount) {
 		return chain.Refuse(chain.RefusedBalance, "it needs %s, and the holding has %s", amount, h.Amount)
@@ -118,7 +118,7 @@ func (b *ReferenceLedger) lower(holder Holder, amount Int) error {
 }
 
 // raise adds to the amount of a holding, and writes its record. Only the outstanding amount can exceed the limit.
-func (b *ReferenceLedger) raise(holder Holder, amount Int) error {
+func (b *Ledger) raise(holder Holder, amount Int) error {
 	h := b.HoldingOf(holder.Account, holder.Asset)
 	h.Amount = h.Amount.Plus(amount)
 	if limit := b.Assets[holder.Asset].Limit; limit.Less(h.Amount) {

@@ -1,4 +1,4 @@
-package books
+package reference
 
 import "math/big"
 
@@ -45,7 +45,7 @@ func (a Int) IsZero() bool { return a.big().Sign() == 0 }
 // Uint64 is a as a machine word. It panics where it does not fit: the rules keep every number of the state below 2^64, or split it.
 func (a Int) Uint64() uint64 {
 	if !a.big().IsUint64() {
-		panic("books: " + a.String() + " does not fit 64 bits")
+		panic("reference: " + a.String() + " does not fit 64 bits")
 	}
 	return a.big().Uint64()
 }

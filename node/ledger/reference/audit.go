@@ -1,4 +1,4 @@
-package books
+package reference
 
 import (
 	"errors"
@@ -9,7 +9,7 @@ import (
 )
 
 // Audit checks what version 4 promises to payers: that no name and no invoice is paid twice. It reads only the final
-// transactions, and none of the records. So it also finds a mistake in the rules, which the ledger and the books would share.
+// transactions, and none of the records. So it also finds a mistake in the rules, which the ledger and the reference would share.
 type Audit struct {
 	tickets  map[Ticket][]Tag // of the names that have used each, with none for a nameless transaction
 	names    map[payer]*nameHistory

@@ -7,12 +7,12 @@ import (
 
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/ledger"
-	"github.com/posnet/posnet/node/ledger/books"
+	"github.com/posnet/posnet/node/ledger/reference"
 	"github.com/posnet/posnet/node/ledger/tree"
 )
 
-// The books that follow docs/protocol.md alone come, from the blocks of a real network, to the state that its headers name.
-func TestTheBooksFollowARealChain(t *testing.T) {
+// The reference, which follows docs/protocol.md alone, comes, from the blocks of a real network, to the state that its headers name.
+func TestTheReferenceFollowsARealChain(t *testing.T) {
 	t.Parallel()
 	network := newTestNet(t, 3, func(p *chain.Params) {
 		p.MinFee, p.BlockReward, p.MaxIdle, p.SetDelay, p.EvidenceMaxAge = 10, 1007, 100, 2, 5
@@ -34,7 +34,7 @@ func TestTheBooksFollowARealChain(t *testing.T) {
 	network.eventually("more blocks", func() bool { return network.height(0) >= last })
 
 	c := network.client(0)
-	b, err := books.Open(network.genesis)
+	b, err := reference.Open(network.genesis)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -51,7 +51,7 @@ func TestTheBooksFollowARealChain(t *testing.T) {
 			t.Fatal(err)
 		}
 		if root := rootOf(t, b.State()); root != block.Header.State {
-			t.Fatalf("after block %d the books have the state root %s, its header has %s", height, root, block.Header.State)
+			t.Fatalf("after block %d the reference has the state root %s, its header has %s", height, root, block.Header.State)
 		}
 	}
 	if len(b.Queue) != 1 {

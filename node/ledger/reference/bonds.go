@@ -1,11 +1,11 @@
-package books
+package reference
 
 import "github.com/posnet/posnet/node/chain"
 
 // Stake is held in shares, so that a slash takes the same part of every bond without touching any of them.
 
 // BondValue is the value of a bond in base units.
-func (b *ReferenceLedger) BondValue(staker, validator chain.Address) Int {
+func (b *Ledger) BondValue(staker, validator chain.Address) Int {
 	v, bond := b.Validators[validator], b.Bonds[Bonding{validator, staker}]
 	if bond == nil || v.Shares.IsZero() {
 		return N(0)
@@ -14,7 +14,7 @@ func (b *ReferenceLedger) BondValue(staker, validator chain.Address) Int {
 }
 
 // stake bonds the amount of a transaction.
-func (b *ReferenceLedger) stake(t *chain.Tx) error {
+func (b *Ledger) stake(t *chain.Tx) error {
 	if b.Validators[t.To] == nil {
 		return chain.Refuse(chain.RefusedNotValidator, "%s is not a validator", t.To)
 	}
@@ -28,8 +28,8 @@ func (b *ReferenceLedger) stake(t *chain.Tx) error {
 	return b.weigh(t.To)
 }
 
-// bond turns an amount, which the staker has paid, into shares of a validator. [ReferenceLedger.payEarned] must come first.
-func (b *ReferenceLedger) bond(staker, validator chain.Address, amount Int) error {
+// bond turns an amount, which the staker has paid, into shares of a validator. [Ledger.payEarned] must come first.
+func (b *Ledger) bond(staker, validator chain.Address, amount Int) error {
 	v, bond := b.Validators[validator], b.Bonds[Bonding{validator, staker}]
 	shares := amount
 	if !v.Shares.IsZero() {
@@ -47,7 +47,7 @@ func (b *ReferenceLedger) bond(staker, validator chain.Address, amount Int) erro
 }
 
 // adjust changes a bond to the value in the transaction.
-func (b *ReferenceLedger) adjust(t *chain.Tx) error {
+func (b *Ledger) adjust(t *chain.Tx) error {
 	number, err := t.Target()
 	if err != nil {
 		return err
@@ -75,7 +75,7 @@ func (b *ReferenceLedger) adjust(t *chain.Tx) error {
 }
 
 // unbond puts an amount of a bond, or all of it, into the queue.
-func (b *ReferenceLedger) unbond(staker, validator chain.Address, amount Int, all bool) {
+func (b *Ledger) unbond(staker, validator chain.Address, amount Int, all bool) {
 	v, bond := b.Validators[validator], b.Bonds[Bonding{validator, staker}]
 	shares := bond.Shares
 	if !all {
@@ -89,7 +89,7 @@ func (b *ReferenceLedger) unbond(staker, validator chain.Address, amount Int, al
 }
 
 // payQueue pays back stake that left long enough ago, after deducting the penalty if its validator was punished since.
-func (b *ReferenceLedger) payQueue() {
+func (b *Ledger) payQueue() {
 	for range b.Params.MaxTxs {
 		if b.First == len(b.Queue) || !b.over(b.Queue[b.First].Height) {
 			return
@@ -105,7 +105,7 @@ func (b *ReferenceLedger) payQueue() {
 }
 
 // over reports whether nothing that acted in a height, or left before it, can be punished any more.
-func (b *ReferenceLedger) over(height uint64) bool {
+func (b *Ledger) over(height uint64) bool {
 	if height+b.Params.SetDelay > b.evidence {
 		return false
 	}
@@ -113,7 +113,7 @@ func (b *ReferenceLedger) over(height uint64) bool {
 }
 
 // earn distributes the income of a block: section 12.
-func (b *ReferenceLedger) earn(forger chain.Address) {
+func (b *Ledger) earn(forger chain.Address) {
 	income, v := b.fees.Plus(b.reward()), b.Validators[forger]
 	v.Forged++
 	if b.Version == 1 || v.Shares.IsZero() {
@@ -128,7 +128,7 @@ func (b *ReferenceLedger) earn(forger chain.Address) {
 }
 
 // payEarned pays a staker what its bond has earned since the last time. Without a bond, it creates one without shares.
-func (b *ReferenceLedger) payEarned(staker, validator chain.Address) {
+func (b *Ledger) payEarned(staker, validator chain.Address) {
 	v, name := b.Validators[validator], Bonding{validator, staker}
 	if b.Bonds[name] == nil {
 		b.Bonds[name] = &Bond{}

@@ -1,4 +1,4 @@
-package books
+package reference
 
 import (
 	"encoding/binary"
@@ -120,7 +120,7 @@ func mayCancel(t *chain.Tx) bool {
 }
 
 // keyFor finds the record of a ticket for a tag, which may be absent.
-func (b *ReferenceLedger) keyFor(account chain.Address, ticket uint64, tag Tag) Ticket {
+func (b *Ledger) keyFor(account chain.Address, ticket uint64, tag Tag) Ticket {
 	key := Ticket{Account: account, Nonce: ticket}
 	if first, exists := b.Tickets[key]; exists && first.Tag != none && first.Tag != tag {
 		key.Tag = tag
@@ -129,7 +129,7 @@ func (b *ReferenceLedger) keyFor(account chain.Address, ticket uint64, tag Tag) 
 }
 
 // useName is step 4 for a transaction with a name.
-func (b *ReferenceLedger) useName(t *chain.Tx, n name) error {
+func (b *Ledger) useName(t *chain.Tx, n name) error {
 	ofName := b.keyFor(t.From, n.tag.ticket(), n.tag)
 	record, exists := b.Tickets[ofName]
 	unpaid := n.deals

@@ -1,4 +1,4 @@
-package books
+package reference
 
 import (
 	"slices"
@@ -18,25 +18,25 @@ type requirement struct {
 type approver struct{ account, key chain.Address }
 
 // KeysOf is the keys that speak for an account.
-func (b *ReferenceLedger) KeysOf(account chain.Address) chain.Keys {
+func (b *Ledger) KeysOf(account chain.Address) chain.Keys {
 	if a := b.Accounts[account]; a != nil && a.Serial > 0 {
 		return b.Keys[account]
 	}
 	return chain.Keys{Pay: 1, Admin: 1, Keys: []chain.Address{account}}
 }
 
-func (b *ReferenceLedger) payKeys(account chain.Address) requirement {
+func (b *Ledger) payKeys(account chain.Address) requirement {
 	k := b.KeysOf(account)
 	return requirement{account, k.Pay, k.Keys}
 }
 
-func (b *ReferenceLedger) adminKeys(account chain.Address) requirement {
+func (b *Ledger) adminKeys(account chain.Address) requirement {
 	k := b.KeysOf(account)
 	return requirement{account, k.Admin, k.Keys}
 }
 
 // requirements lists all that a transaction must meet, that of its sender first. An account may occur many times.
-func (b *ReferenceLedger) requirements(t *chain.Tx) ([]requirement, error) {
+func (b *Ledger) requirements(t *chain.Tx) ([]requirement, error) {
 	all := []requirement{b.payKeys(t.From)}
 	if slices.Contains([]chain.TxKind{chain.TxRegister, chain.TxDecide, chain.TxIssue, chain.TxFreeze, chain.TxTake}, t.Kind) {
 		all[0] = b.adminKeys(t.From)
@@ -63,7 +63,7 @@ func (b *ReferenceLedger) requirements(t *chain.Tx) ([]requirement, error) {
 }
 
 // checkAgreement requires that every approval counts, and that they are enough.
-func (b *ReferenceLedger) checkAgreement(s *chain.SignedTx) error {
+func (b *Ledger) checkAgreement(s *chain.SignedTx) error {
 	required, err := b.requirements(&s.Tx)
 	if err != nil {
 		return err
@@ -113,7 +113,7 @@ func (r requirement) isMetBy(approvers map[approver]bool) bool {
 }
 
 // changeKeys replaces the keys of an account.
-func (b *ReferenceLedger) changeKeys(t *chain.Tx) error {
+func (b *Ledger) changeKeys(t *chain.Tx) error {
 	change, err := t.KeysChange()
 	if err != nil {
 		return err

@@ -1,4 +1,4 @@
-package books
+package reference
 
 import (
 	"strings"
