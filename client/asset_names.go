@@ -12,14 +12,14 @@ import (
 )
 
 const (
-	// assetMemory is how long a node's confirmation of an asset's full name, such as EURB.812.3, is cached. A transaction
+	// assetMemory is how long a node's confirmation of an asset's ID, such as EURB.812.3, is cached. A transaction
 	// has only the asset's number (812.3), and after a restore of the chain that number can belong to another asset.
 	assetMemory = 10 * time.Second
 	// maxAssetNames limits how many confirmations are kept.
 	maxAssetNames = 1024
 )
 
-// assetNames remembers the full names of assets that a node has confirmed.
+// assetNames remembers the IDs of assets that a node has confirmed.
 type assetNames struct {
 	node    func() *client.Client
 	lookups gather.Queue[lookupKey, struct{}, error]
@@ -28,7 +28,7 @@ type assetNames struct {
 	askedAt map[confirmation]time.Time
 }
 
-// confirmation is the key of the cache: an asset's full name, and the losses that the client knew of when it asked a
+// confirmation is the key of the cache: an asset's ID, and the losses that the client knew of when it asked a
 // node. A loss is a range of final blocks that a recovery has undone, perhaps with the asset's issue. A new loss changes
 // the key, so earlier confirmations no longer match.
 type confirmation struct {
@@ -52,7 +52,7 @@ func newAssetNames(node func() *client.Client) *assetNames {
 	return a
 }
 
-// confirm fails unless an asset has this full name. Concurrent calls share a request.
+// confirm fails unless an asset has this ID. Concurrent calls share a request.
 func (a *assetNames) confirm(ctx context.Context, name string) error {
 	if a.isConfirmed(name) {
 		return nil

@@ -14,7 +14,7 @@ import (
 var errNoPosition = errors.New("the node sent a page of entries without a position")
 
 // errNoAssets refuses a query that would read POS although its caller may only have forgotten to set a variable.
-var errNoAssets = errors.New("the query lacks the name of an asset: set Assets to POS, or to full names such as EURB.812.3")
+var errNoAssets = errors.New("the query names no asset: set Assets to POS, or to IDs such as EURB.812.3")
 
 // Entries yields pages of the changes of balances that are final now, fees and stake included. A page never splits a
 // transaction, and may be empty. An error ends the sequence.

@@ -92,7 +92,7 @@ func (n *Network) partDifferences(ctx context.Context, want, earlier chain.Part)
 	return strings.Join(found, "; ")
 }
 
-// describe returns the full name of a payment's asset, and its amount with that asset's decimals. If no node shows the
+// describe returns the ID of a payment's asset, and its amount with that asset's decimals. If no node shows the
 // asset, it returns the asset's number and base units.
 func (n *Network) describe(ctx context.Context, p chain.Part) (asset, amount string) {
 	if p.Asset == chain.POS {

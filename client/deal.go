@@ -22,7 +22,7 @@ type Deal struct {
 type Part struct {
 	From   chain.Address // zero: the deal's sender
 	To     chain.Address
-	Asset  string // POS, or a full name such as EURB.812.3; required
+	Asset  string // POS, or an ID such as EURB.812.3; required
 	Amount uint64 // in the asset's base units
 	Memo   string // at most 40 bytes
 	Again  bool   // pay it even if its invoice is paid: see [InvoicePaidError]
@@ -50,7 +50,7 @@ func (n *Network) PayDeal(ctx context.Context, signer crypto.Signer, name string
 	return n.pay(ctx, key, o, box)
 }
 
-// Asset returns the record of the asset with a full name, such as EURB.812.3: its issuer, its decimals, and what the
+// Asset returns the record of the asset with an ID, such as EURB.812.3: its issuer, its decimals, and what the
 // issuer can do to holdings. The error has the code asset_not_found if there is none. [Network.Balances] reads holdings.
 //
 // The record of POS has only its name, its decimals and its control, and needs no request.

@@ -22,7 +22,7 @@ type order struct {
 	// cancels means that the order is a cancellation. A payment to its own sender has the same form.
 	cancels bool
 
-	assets []string // the full names of its assets other than POS; only a node can confirm them
+	assets []string // the IDs of its assets other than POS; only a node can confirm them
 	fee    uint64   // the fee that the caller has asked for; the network's minimum is paid if that is higher
 	asked  *order   // the caller's order, if a transaction of the outbox has taken its place
 }
@@ -153,7 +153,7 @@ func paidAgain(parts []Part) (indices []byte) {
 	return indices
 }
 
-var errNoAsset = errors.New("it names no asset: set Asset to POS, or to a full name such as EURB.812.3")
+var errNoAsset = errors.New("it names no asset: set Asset to POS, or to an ID such as EURB.812.3")
 
 // orElse returns an address, or its default if it is zero.
 func orElse(address, fallback chain.Address) chain.Address {
@@ -171,7 +171,7 @@ func (o *order) check() error {
 	return tx.Check()
 }
 
-// confirmAssets fails unless a node confirms the full name of each asset of the order. The transaction has only the
+// confirmAssets fails unless a node confirms the ID of each asset of the order. The transaction has only the
 // assets' numbers, so without this check a name with a wrong number could pay in another asset.
 func (o *order) confirmAssets(ctx context.Context, names *assetNames) error {
 	for _, name := range o.assets {

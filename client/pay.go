@@ -21,7 +21,7 @@ type Payment struct {
 
 	// Again makes the payment even if its invoice is paid: see [InvoicePaidError]. The name still pays only once.
 	Again bool
-	// Asset is POS or a full name such as EURB.812.3, and Amount is in its base units. It is required.
+	// Asset is POS or an ID such as EURB.812.3, and Amount is in its base units. It is required.
 	Asset string
 	// For is the account that pays, if it is not the key's own. The account must accept the signature of this key alone;
 	// if it needs several, see [Network.Propose].

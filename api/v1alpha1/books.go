@@ -80,7 +80,7 @@ type WebhookSpec struct {
 	// +listType=set
 	Accounts []AccountAddress `json:"accounts,omitempty"`
 
-	// assets whose entries are posted: full names such as EURB.812.3, or "*" for all. A new webhook does not start
+	// assets whose entries are posted: IDs such as EURB.812.3, or "*" for all. A new webhook does not start
 	// without them. One that has run without them posts POS.
 	// +kubebuilder:validation:MinItems=1
 	// +kubebuilder:validation:MaxItems=32

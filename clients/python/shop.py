@@ -116,7 +116,7 @@ def main() -> None:
     nodes = "" if os.environ.get("POSNET_CONNECTION_DIR") else "http://127.0.0.1:8050"
     parser.add_argument("--nodes", default=nodes, help="comma-separated URLs; not needed with POSNET_CONNECTION_DIR")
     parser.add_argument("--key-file", default="shop.pem", help="the shop's key file")
-    parser.add_argument("--asset", required=True, help="full name of the asset that the shop accepts")
+    parser.add_argument("--asset", required=True, help="ID of the asset that the shop accepts")
     parser.add_argument("--price", required=True, help="amount that an order costs")
     parser.add_argument("--data", default="shop-data", type=pathlib.Path, help="directory for the shop's book")
     args = parser.parse_args()

@@ -22,7 +22,7 @@ import (
 var (
 	nodesFlag = flag.String("nodes", "http://127.0.0.1:8050", "`URLs` of nodes, with commas between them")
 	keyFlag   = flag.String("key-file", "shop.pem", "the shop's key `file`")
-	assetFlag = flag.String("asset", "", "full `name` of the asset that the shop accepts, such as EURB.812.3")
+	assetFlag = flag.String("asset", "", "`ID` of the asset that the shop accepts, such as EURB.812.3")
 	priceFlag = flag.String("price", "", "`amount` that an order costs, such as 12.50")
 	dataFlag  = flag.String("data", "shop-data", "`directory` for the shop's book")
 )

@@ -30,7 +30,7 @@ var orderNumber = regexp.MustCompile(`^order-[0-9]+$`)
 type shop struct {
 	net   *client.Network
 	key   keys.PrivateKey
-	asset string // the full name
+	asset string // the ID
 	price uint64 // in base units
 	book  *book
 }

@@ -76,7 +76,7 @@ func (s *scene) ticketedDeal(d deal) chain.Tx {
 	return tx
 }
 
-// issue creates an asset of the payer, who can give up to 100 units, and returns its full name.
+// issue creates an asset of the payer, who can give up to 100 units, and returns its ID.
 func (s *scene) issue() string {
 	payload := chain.IssuePayload(chain.Issue{Name: "EURB", Decimals: 6, Limit: 100 * pos})
 	id := s.byHand(s.ticketed("issue", chain.Tx{Kind: chain.TxIssue, Payload: payload}))

@@ -28,7 +28,7 @@ type Payment struct {
 	Name   string
 	To     string // an address, or a name in the address book
 	Amount string
-	Asset  string // a full name, or POS
+	Asset  string // an ID, or POS
 	Memo   string
 	Again  bool // it is made even if its invoice is paid
 }

@@ -43,7 +43,7 @@ type Payroll struct {
 	Meanings []string
 	// FirstLine and ConfirmedHeader are those of [payroll.Options].
 	FirstLine, ConfirmedHeader int
-	// Currencies has the full name of an asset for values in the column of the asset. It may be nil.
+	// Currencies has the ID of an asset for values in the column of the asset. It may be nil.
 	Currencies map[string]string
 }
 

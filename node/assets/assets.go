@@ -1,4 +1,4 @@
-// Package assets shows amounts of assets to people. Entries and transactions have only an asset's full name and base
+// Package assets shows amounts of assets to people. Entries and transactions have only an asset's ID and base
 // units, so a [Catalog] asks a node for its decimals.
 package assets
 
@@ -14,7 +14,7 @@ import (
 
 // Unit is what an amount is counted in.
 type Unit struct {
-	Asset    string // the full name
+	Asset    string // the ID
 	Decimals int
 }
 
@@ -49,7 +49,7 @@ func (u Unit) Unsigned(units uint64) string {
 	return chain.FormatAmountFixed(units, uint64(u.Decimals))
 }
 
-// Amount writes base units with the asset's full name, such as -1.50 EURB.812.3.
+// Amount writes base units with the asset's ID, such as -1.50 EURB.812.3.
 func (u Unit) Amount(units api.SignedUnits) string { return u.Number(units) + " " + u.Asset }
 
 // Change is [Unit.Amount] with a plus sign before what is positive.
@@ -77,7 +77,7 @@ type Catalog struct {
 // NewCatalog returns an empty catalog of a node's assets.
 func NewCatalog(node Node) *Catalog { return &Catalog{node: node, known: map[string]*api.Asset{}} }
 
-// Unit returns the unit of the asset with a full name or a decimal number. For POS it does not ask the node.
+// Unit returns the unit of the asset with an ID or a decimal number. For POS it does not ask the node.
 func (c *Catalog) Unit(ctx context.Context, name string) (Unit, error) {
 	if name == api.AssetPOS {
 		return POS(), nil
@@ -92,7 +92,7 @@ func (c *Catalog) Unit(ctx context.Context, name string) (Unit, error) {
 // ErrMisdescribed means that a node has answered with an invalid record, or with that of another asset.
 var ErrMisdescribed = errors.New("the node describes the asset wrongly")
 
-// Asset returns the record of the asset with a full name or a decimal number. Its outstanding amount may be out of date.
+// Asset returns the record of the asset with an ID or a decimal number. Its outstanding amount may be out of date.
 func (c *Catalog) Asset(ctx context.Context, name string) (*api.Asset, error) {
 	if asset, ok := c.known[name]; ok {
 		return asset, nil

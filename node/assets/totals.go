@@ -36,5 +36,5 @@ func (t Total) Number() string {
 	return whole.String() + strings.TrimPrefix(t.Unit.Unsigned(fraction.Uint64()), "0")
 }
 
-// String writes the total with the asset's full name, such as 1.50 EURB.812.3.
+// String writes the total with the asset's ID, such as 1.50 EURB.812.3.
 func (t Total) String() string { return t.Number() + " " + t.Unit.Asset }

@@ -5,7 +5,7 @@ import (
 	"testing"
 )
 
-func TestAnAssetHasOneFullName(t *testing.T) {
+func TestAnAssetHasOneID(t *testing.T) {
 	t.Parallel()
 	for text, want := range map[string]AssetName{
 		"POS":                     {},

@@ -41,13 +41,14 @@ func (a AssetID) String() string {
 	return fmt.Sprintf("%d.%d", a.Height(), a.Index())
 }
 
-// AssetName is the full name of an asset, written NAME.HEIGHT.INDEX or POS. The zero value is POS.
+// AssetName is what users know as the ID of an asset, written NAME.HEIGHT.INDEX or POS. [AssetID] is only the number in it.
+// The zero value is POS.
 type AssetName struct {
 	Name string // what the issuer called it, which is not unique; empty for POS
 	ID   AssetID
 }
 
-// String is the full name, such as "EURB.812.3" or "POS".
+// String is the ID, such as "EURB.812.3" or "POS".
 func (n AssetName) String() string {
 	if n.ID == POS {
 		return posName
@@ -71,16 +72,16 @@ func ParseAssetName(s string) (AssetName, error) {
 
 	validNumber := heightErr == nil && indexErr == nil && height > 0
 	if !validNumber || CheckAssetName(name) != nil || full.String() != s {
-		const hint = "write POS, or the full name NAME.HEIGHT.INDEX, such as EURB.812.3"
+		const hint = "write POS, or the ID NAME.HEIGHT.INDEX, such as EURB.812.3"
 		return AssetName{}, fmt.Errorf("%s is not an asset: %s", textfile.Quote(s), hint)
 	}
 	return full, nil
 }
 
-// MarshalText writes the full name.
+// MarshalText writes the ID.
 func (n AssetName) MarshalText() ([]byte, error) { return []byte(n.String()), nil }
 
-// UnmarshalText reads the full name.
+// UnmarshalText reads the ID.
 func (n *AssetName) UnmarshalText(b []byte) error {
 	full, err := ParseAssetName(string(b))
 	if err != nil {

@@ -91,7 +91,7 @@ func TestAnAssetsPageSaysWhatItsIssuerCanDo(t *testing.T) {
 	m.reads(t, "/assets/BOLT.4.0", "can neither freeze")
 }
 
-func TestOnlyAFullNameLeadsToAnAsset(t *testing.T) {
+func TestOnlyAnIDLeadsToAnAsset(t *testing.T) {
 	t.Parallel()
 	m := newMarket(t)
 	account := accountPath(m.Acme.Address)
@@ -103,7 +103,7 @@ func TestOnlyAFullNameLeadsToAnAsset(t *testing.T) {
 	}
 
 	for _, path := range []string{"/assets/", account + "?asset=", account + "/statement.csv?asset="} {
-		shows(t, m, path+"EURB", http.StatusBadRequest, "full name")
+		shows(t, m, path+"EURB", http.StatusBadRequest, "ID")
 		shows(t, m, path+"EURO.3.0", http.StatusNotFound, httpapitest.Euro)
 		shows(t, m, path+"EURB.3.1", http.StatusNotFound, "no such asset")
 	}

@@ -18,7 +18,7 @@ import (
 
 // filter is the part of an account's entries that a request asks for.
 type filter struct {
-	// Asset is a full name, which is safe in a file name and in a command, or [api.AllAssets].
+	// Asset is an ID, which is safe in a file name and in a command, or [api.AllAssets].
 	Asset string
 	// Chosen is the asset that the request names. If it is "", the account's page chooses Asset, and a file is of POS.
 	Chosen string
@@ -68,7 +68,7 @@ func pageFilterOf(c echo.Context) (*filter, error) {
 func filterOf(c echo.Context, chosen string) (*filter, error) {
 	asset, err := chain.ParseAssetName(cmp.Or(chosen, api.AssetPOS))
 	if err != nil {
-		return nil, httpapi.Fail(api.CodeBadParameter, "asset must be the full name of one asset, such as POS or EURB.812.3")
+		return nil, httpapi.Fail(api.CodeBadParameter, "asset must be the ID of one asset, such as POS or EURB.812.3")
 	}
 
 	f := &filter{

@@ -21,7 +21,7 @@ func newMarket(t *testing.T) (*world, *httpapitest.Market) {
 	return w, w.Trade()
 }
 
-func TestAnAssetIsFoundByItsFullNameOrItsNumber(t *testing.T) {
+func TestAnAssetIsFoundByItsIDOrItsNumber(t *testing.T) {
 	t.Parallel()
 	w, m := newMarket(t)
 	want := api.Asset{

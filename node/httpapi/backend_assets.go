@@ -7,7 +7,7 @@ import (
 
 // NoAsset means that there is no asset of a name or a number. It is [ErrNotFound].
 type NoAsset struct {
-	Other string // the full name of the asset that was issued at this height and index; "" if there is none
+	Other string // the ID of the asset that was issued at this height and index; "" if there is none
 }
 
 // Error names the asset that has the height and index, if there is one.

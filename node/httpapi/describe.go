@@ -13,7 +13,7 @@ import (
 // large, and the Go client reads at most 32 MiB.
 const MaxPageBytes = 2 << 20
 
-// Describe converts a transaction to its API type, with the full names of its assets.
+// Describe converts a transaction to its API type, with the IDs of its assets.
 func Describe(from Chain, tx *Tx) (api.Tx, error) {
 	signed, err := chain.DecodeTx(tx.Raw)
 	if err != nil {

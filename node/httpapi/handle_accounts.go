@@ -42,7 +42,7 @@ func (s *Server) GetAccount(c echo.Context, p api.GetAccountParams) error {
 
 func (s *Server) accountWithAsset(c echo.Context, addr chain.Address, asset string, proof bool) error {
 	if !isAssetName(asset) {
-		return fail(api.CodeBadParameter, "asset: write its full name, such as EURB.812.3")
+		return fail(api.CodeBadParameter, "asset: write its ID, such as EURB.812.3")
 	}
 	a, err := s.backend.Chain().AccountWithAsset(c.Request().Context(), addr, asset, proof)
 	if missing, ok := errors.AsType[NoAsset](err); ok {

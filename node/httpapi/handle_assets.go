@@ -18,7 +18,7 @@ func (s *Server) GetAsset(c echo.Context, p api.GetAssetParams) error {
 	case name == api.AssetPOS || name == "0":
 		return fail(api.CodeBadParameter, "asset: POS has no issuer and no record; it has 6 decimals, and /params has its supply")
 	case notNumber != nil && !isAssetName(name):
-		return fail(api.CodeBadParameter, "asset: write its full name, such as EURB.812.3, or its number")
+		return fail(api.CodeBadParameter, "asset: write its ID, such as EURB.812.3, or its number")
 	}
 
 	asset, err := s.backend.Chain().Asset(c.Request().Context(), name, p.Proof != nil && *p.Proof)

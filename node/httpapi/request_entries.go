@@ -96,7 +96,7 @@ func accountList(given *string) (accounts []chain.Address, err error) {
 	return accounts, nil
 }
 
-// isAssetName reports whether a text is exactly POS, or a full name that an asset can have.
+// isAssetName reports whether a text is exactly POS, or an ID that an asset can have.
 func isAssetName(text string) bool {
 	name, err := chain.ParseAssetName(text)
 	return err == nil && name.String() == text
@@ -117,7 +117,7 @@ func assetList(given *string) ([]string, error) {
 	assets := strings.Split(list, ",")
 	for _, asset := range assets {
 		if !isAssetName(asset) {
-			return nil, fail(api.CodeBadParameter, "asset: write POS or the full name of an asset, with commas between several, or * for all")
+			return nil, fail(api.CodeBadParameter, "asset: write POS or the ID of an asset, with commas between several, or * for all")
 		}
 	}
 	return assets, nil

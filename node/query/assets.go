@@ -102,16 +102,16 @@ func hasOtherName(record []byte, name string) bool {
 	return arrayErr == nil && issuerErr == nil && nameErr == nil && !strings.EqualFold(string(own), name)
 }
 
-// asset is the record of an asset with its number and its full name.
+// asset is the record of an asset with its number and its ID.
 type asset struct {
 	*ledger.Asset
-	number   chain.AssetID
-	fullName string
+	number chain.AssetID
+	id     string
 }
 
 func newAsset(number chain.AssetID, record *ledger.Asset) *asset {
 	name := chain.AssetName{Name: string(record.Name), ID: number}
-	return &asset{Asset: record, number: number, fullName: name.String()}
+	return &asset{Asset: record, number: number, id: name.String()}
 }
 
 func (a *asset) describe(state ledger.Reader, height uint64) (*api.Asset, error) {
@@ -121,7 +121,7 @@ func (a *asset) describe(state ledger.Reader, height uint64) (*api.Asset, error)
 	}
 
 	out := &api.Asset{
-		Asset: a.fullName, Number: uint64(a.number), Name: string(a.Name), Issuer: a.Issuer,
+		Asset: a.id, Number: uint64(a.number), Name: string(a.Name), Issuer: a.Issuer,
 		Decimals: int(a.Decimals), Limit: api.Units(a.Limit), Control: a.Control.String(),
 		Outstanding: api.Units(issued.Amount), Height: height,
 	}

@@ -39,30 +39,30 @@ func (r *assets) read(number chain.AssetID) (*asset, error) {
 	return r.known[number], nil
 }
 
-// name returns the full name of the asset of a number.
+// name returns the ID of the asset of a number.
 func (r *assets) name(number chain.AssetID) (string, error) {
 	found, err := r.read(number)
 	if err != nil {
 		return "", err
 	}
-	return found.fullName, nil
+	return found.id, nil
 }
 
-// find returns the asset of a full name or of a decimal number, or an [httpapi.NoAsset].
+// find returns the asset of an ID or of a decimal number, or an [httpapi.NoAsset].
 func (r *assets) find(name string) (*asset, error) {
-	number, isFullName, err := assetNumber(name)
+	number, isID, err := assetNumber(name)
 	if err != nil {
 		return nil, err
 	}
 	found, err := r.read(number)
-	if err == nil && isFullName && found.fullName != name {
-		return nil, httpapi.NoAsset{Other: found.fullName}
+	if err == nil && isID && found.id != name {
+		return nil, httpapi.NoAsset{Other: found.id}
 	}
 	return found, err
 }
 
-// assetNumber returns the number of an asset that is given by its number or by its full name.
-func assetNumber(name string) (number chain.AssetID, isFullName bool, err error) {
+// assetNumber returns the number of an asset that is given by its number or by its ID.
+func assetNumber(name string) (number chain.AssetID, isID bool, err error) {
 	if plain, err := strconv.ParseUint(name, 10, 64); err == nil {
 		return chain.AssetID(plain), false, nil
 	}

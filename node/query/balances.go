@@ -120,7 +120,7 @@ func (s *balanceScan) describe(row *balanceRow) (api.Balance, error) {
 	if err != nil {
 		return balance, err
 	}
-	balance.Asset = held.fullName
+	balance.Asset = held.id
 	balance.Decimals = int(held.Decimals)
 	if row.account == held.Issuer {
 		balance.Amount = -balance.Amount

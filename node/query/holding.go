@@ -34,7 +34,7 @@ func (c *Chain) AccountWithAsset(_ context.Context, addr chain.Address, name str
 		return nil, err
 	}
 	holding := &api.Holding{
-		Asset: found.fullName, Amount: api.SignedUnits(held.Amount), Decimals: int(found.Decimals), Frozen: held.Frozen,
+		Asset: found.id, Amount: api.SignedUnits(held.Amount), Decimals: int(found.Decimals), Frozen: held.Frozen,
 	}
 	if addr == found.Issuer {
 		holding.Amount = -holding.Amount

@@ -2551,7 +2551,7 @@ spec:
                       x-kubernetes-list-type: set
                     assets:
                       description: |-
-                        assets whose entries are posted: full names such as EURB.812.3, or "*" for all. A new webhook does not start
+                        assets whose entries are posted: IDs such as EURB.812.3, or "*" for all. A new webhook does not start
                         without them. One that has run without them posts POS.
                       items:
                         maxLength: 64

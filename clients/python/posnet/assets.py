@@ -1,4 +1,4 @@
-"""Assets: their full names, their numbers, and their records."""
+"""Assets: their IDs, their numbers, and their records."""
 
 from __future__ import annotations
 
@@ -13,14 +13,14 @@ from .failover import read
 from .fields import number, text
 from .nodes import Nodes, Request
 
-_FULL_NAME = re.compile(r"([A-Za-z0-9]{1,12})\.([1-9][0-9]{0,14})\.(0|[1-9][0-9]{0,4})")
+_ASSET_ID = re.compile(r"([A-Za-z0-9]{1,12})\.([1-9][0-9]{0,14})\.(0|[1-9][0-9]{0,4})")
 
 
 @dataclass(frozen=True)
 class Asset:
     """The record of an asset at `height`. Amounts are in its base units."""
 
-    asset: str  # the full name, such as EURB.812.3
+    asset: str  # the ID, such as EURB.812.3
     issuer: str  # "" for POS
     decimals: int
     limit: int
@@ -46,18 +46,18 @@ class Asset:
 
 
 def asset_number(asset: str) -> int:
-    """Returns the number of an asset, or 0 for POS. Only a node can confirm that the asset has this name."""
+    """Returns the number of an asset, or 0 for POS. Only a node can confirm that the asset has this ID."""
     if asset == "POS":
         return 0
 
-    match = _FULL_NAME.fullmatch(asset) if isinstance(asset, str) else None
+    match = _ASSET_ID.fullmatch(asset) if isinstance(asset, str) else None
     if not match or match[1].upper() == "POS" or int(match[2]) >= 1 << 48 or int(match[3]) >= 1 << 16:
-        raise ValueError(f"{asset!r} is not an asset: write POS, or a full name such as EURB.812.3")
+        raise ValueError(f"{asset!r} is not an asset: write POS, or an ID such as EURB.812.3")
     return int(match[2]) << 16 | int(match[3])
 
 
 def read_asset(nodes: Nodes, asset: str | int, deadline: Deadline) -> Asset:
-    """Reads an asset by its full name or its number."""
+    """Reads an asset by its ID or its number."""
     if asset == "POS":
         return read(nodes, Request("/params", _pos, height=lambda record: record.height), deadline).value
     if not isinstance(asset, int):

@@ -25,7 +25,7 @@ class Part:
 
     to: str
     amount: int  # in the asset's base units
-    asset: str  # "POS", or a full name, such as EURB.812.3
+    asset: str  # "POS", or an ID, such as EURB.812.3
     memo: str | bytes = b""  # at most 40 bytes; empty: the deal's memo
     sender: str | None = None  # the account that gives; None: the deal's sender
     again: bool = False  # pay it even if its invoice is paid
@@ -37,7 +37,7 @@ class Intent:
 
     name: str  # as the caller gave it, for the outbox and for messages
     want: Transaction
-    assets: tuple[str, ...] = ()  # the full names other than POS, which only a node can confirm
+    assets: tuple[str, ...] = ()  # the IDs other than POS, which only a node can confirm
     cancels: bool = False
     again: bytes = b""  # the indices of the payments that are made even if their invoice is paid
     chain_name: ChainName | None = None  # whose ticket `want` has. Only a file can lack it after `on_chain`

@@ -73,7 +73,7 @@ class Sharing:
         return self._queues.get().first_calls.join("chain", deadline)
 
     def confirm_asset(self, asset: str, deadline: Deadline) -> None:
-        """Returns if the chain has an asset with this full name. Raises Unreachable or Refused."""
+        """Returns if the chain has an asset with this ID. Raises Unreachable or Refused."""
         self._queues.get().assets.confirm(asset, deadline)
 
     @contextlib.contextmanager

@@ -1,4 +1,4 @@
-// Assets: their full names, their numbers, and their records.
+// Assets: their IDs, their numbers, and their records.
 import { parseAddress } from "./address.js";
 import { largest, posDecimals } from "./amount.js";
 import { expect, isCount } from "./answers.js";
@@ -17,16 +17,16 @@ export type Asset = Omit<api.Asset, "number" | "limit" | "outstanding"> & {
 /** What never changes about POS. The chain has no record of it, and its issuer is the zero address. */
 export const posAsset = { asset: "POS", name: "POS", number: 0n, decimals: posDecimals, control: "none", about: "" } as const;
 
-const fullName = /^([A-Za-z0-9]{1,12})\.([1-9][0-9]{0,14})\.(0|[1-9][0-9]{0,4})$/;
+const assetId = /^([A-Za-z0-9]{1,12})\.([1-9][0-9]{0,14})\.(0|[1-9][0-9]{0,4})$/;
 
 /** The number of an asset; that of POS is 0. Only a node can confirm that the asset has this name. */
 export function assetNumber(asset: string): bigint {
   if (asset === "POS") return 0n;
 
-  const [, name, height = "", index = ""] = fullName.exec(asset) ?? [];
+  const [, name, height = "", index = ""] = assetId.exec(asset) ?? [];
   const fits = BigInt(height) < 1n << 48n && BigInt(index) < 1n << 16n;
   if (typeof asset !== "string" || !name || name.toUpperCase() === "POS" || !fits) {
-    throw new TypeError(`${shown(asset)} is not an asset: write POS, or a full name such as EURB.812.3`);
+    throw new TypeError(`${shown(asset)} is not an asset: write POS, or an ID such as EURB.812.3`);
   }
   return (BigInt(height) << 16n) | BigInt(index);
 }
@@ -41,7 +41,7 @@ export const posQuestion: Question<Asset> = {
   },
 };
 
-/** Asks for an asset other than POS by its full name or its number. */
+/** Asks for an asset other than POS by its ID or its number. */
 export function assetQuestion(asset: string | bigint): Question<Asset> {
   return {
     path: `/assets/${asset}`,

@@ -18,7 +18,7 @@ interface Lookup {
   answer: Promise<unknown> | undefined;
 }
 
-/** The full names of the assets that a node has confirmed a moment ago, or is being asked for. */
+/** The IDs of the assets that a node has confirmed a moment ago, or is being asked for. */
 export class KnownAssets {
   readonly #lookups = new Recent<string, Lookup>(mostAssets);
   readonly #chain: Chain;
@@ -27,7 +27,7 @@ export class KnownAssets {
     this.#chain = chain;
   }
 
-  /** Throws unless the chain has an asset with this full name. The failure of another call's lookup does not count. */
+  /** Throws unless the chain has an asset with this ID. The failure of another call's lookup does not count. */
   async confirm(asset: string, ask: Ask, deadline: number): Promise<void> {
     const { lossMark } = this.#chain;
     const earlier = this.#lookups.get(asset);

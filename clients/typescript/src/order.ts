@@ -18,7 +18,7 @@ export interface Part {
   /** The default is the deal's sender. */
   from?: string | undefined;
   to: string;
-  /** "POS", or a full name such as "EURB.812.3". The default is the deal's asset. */
+  /** "POS", or an ID such as "EURB.812.3". The default is the deal's asset. */
   asset?: string | undefined;
   /** A bigint is in the asset's base units. Only POS also takes a string, such as "1.5". */
   amount: string | bigint;
@@ -42,7 +42,7 @@ export const nameOptions = ["once", "for", "outbox"] as const;
 /** 1 to 100 payments, of which all happen or none. */
 export interface Deal extends Name {
   parts: Part[];
-  /** The full name of the asset of each part that names none. Every part needs one, here or of its own. */
+  /** The ID of the asset of each part that names none. Every part needs one, here or of its own. */
   asset?: string | undefined;
   /** At most 128 bytes. */
   memo?: string | undefined;
@@ -64,7 +64,7 @@ export interface Order {
   own: Place;
   /** The ticket that can exclude it: that of NAME#1, or for a deal that of its run. A file without a name has none. */
   other?: Place & { of: "first deal" | "run" };
-  /** The full names of its assets other than POS, which only a node can confirm. */
+  /** The IDs of its assets other than POS, which only a node can confirm. */
   assets: string[];
   cancels: boolean;
 }
@@ -153,7 +153,7 @@ function indicesOfAgain(payments: Pick<Part, "again">[]): Uint8Array {
 
 function withAsset(part: Part, usual: string | undefined): Part & { asset: string } {
   const { from, to, asset = usual, amount, memo } = part;
-  if (isUnset(asset)) throw wrongType("asset", asset, '"POS", or a full name such as "EURB.812.3"');
+  if (isUnset(asset)) throw wrongType("asset", asset, '"POS", or an ID such as "EURB.812.3"');
   return { from, to, asset, amount, memo };
 }
 

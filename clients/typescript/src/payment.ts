@@ -21,7 +21,7 @@ export interface Payment extends CallOptions, OutboxOption {
   once: string;
   /** Pays even if another name has paid the invoice: the same payer, payee, asset and memo. */
   again?: boolean | undefined;
-  /** "POS", or a full name such as "EURB.812.3". */
+  /** "POS", or an ID such as "EURB.812.3". */
   asset: string;
   /** The account that pays, if it is not the signer's address. The key alone must suffice. */
   for?: string | undefined;

@@ -217,7 +217,7 @@ test("wrong input is refused before anything is sent", options, async () => {
   await assert.rejects(connect(["http://127.0.0.1:1"], { timeout: 200 }), { code: "unreachable" });
 });
 
-/** Returns the full name of a new asset of the faucet. */
+/** Returns the ID of a new asset of the faucet. */
 async function issueEuros(outbox: string): Promise<string> {
   const flags = ["--key-file", devnet.faucetFile, "--node", devnet.urls.join(), "--outbox", outbox, "--wait", "-o", "json"];
   const { stdout } = await promisify(execFile)(posnet!, ["tx", "issue", "EURB", "--decimals", "2", ...flags]);

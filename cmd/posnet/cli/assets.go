@@ -22,7 +22,7 @@ const AssetVariable = "POSNET_ASSET"
 func DefaultAsset() string { return strings.TrimSpace(os.Getenv(AssetVariable)) }
 
 // FindAssetNames is the advice for a wrong name of an asset, if no account's assets are known.
-const FindAssetNames = "'posnet query balances ACCOUNT' lists the full names of an account's assets"
+const FindAssetNames = "'posnet query balances ACCOUNT' lists the IDs of an account's assets"
 
 // OfferAssets adds the assets of an account to the error of a wrong name, and returns any other error as it is. No
 // command chooses one by its letters, because anyone can send an account an asset with the same.
@@ -34,7 +34,7 @@ func OfferAssets(ctx context.Context, nodes *client.Client, account chain.Addres
 	if names == "" {
 		return fmt.Errorf("%w; %s", err, FindAssetNames)
 	}
-	return fmt.Errorf("%w; the account has %s ('posnet query asset NAME' shows an issuer)", err, names)
+	return fmt.Errorf("%w; the account has %s ('posnet query asset ID' shows an issuer)", err, names)
 }
 
 // OfferAssets is [OfferAssets] for a command without a connection.

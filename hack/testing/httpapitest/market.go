@@ -7,7 +7,7 @@ import (
 	"github.com/posnet/posnet/node/keys"
 )
 
-// The full names of the assets of a [Market], in the order of their issue. Their order as text is another one.
+// The IDs of the assets of a [Market], in the order of their issue. Their order as text is another one.
 const (
 	Euro      = "EURB.3.0"  // of Bank, with 2 decimals; it can be frozen
 	Bolt      = "BOLT.4.0"  // of Mill, without decimals

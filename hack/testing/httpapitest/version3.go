@@ -90,7 +90,7 @@ func (s *Solo) Commit(raws ...[]byte) uint64 {
 }
 
 // Issue creates an asset with the highest limit, in a block that must have no other transaction. It returns the asset's
-// number and its full name.
+// number and its ID.
 func (s *Solo) Issue(issuer keys.PrivateKey, name string, decimals uint64, control chain.Control) (chain.AssetID, string) {
 	s.t.Helper()
 	payload := chain.IssuePayload(chain.Issue{Name: name, Decimals: decimals, Limit: chain.MaxSupply, Control: control})

@@ -34,7 +34,7 @@ type Config struct {
 	Genesis chain.Hash    // of the chain to which the cursor file must belong; zero: any
 
 	Accounts   []chain.Address // none: all
-	Assets     []string        // full names, or [api.AllAssets]
+	Assets     []string        // IDs, or [api.AllAssets]
 	Skips      []string        // ids of the entries that are not delivered
 	From       uint64          // the first height, unless the cursor file exists; 0: the next block, only for a printer
 	CursorFile string          // keeps the position between runs; empty: none

@@ -85,7 +85,7 @@ func (r *Record) TimeOf(deal *Deal) time.Time {
 type Payment struct {
 	From   chain.Address `json:"from,omitzero"` // zero for the sender
 	To     chain.Address `json:"to"`
-	Asset  string        `json:"asset"`  // its full name
+	Asset  string        `json:"asset"`  // its ID
 	Amount api.Units     `json:"amount"` // in base units
 	Memo   string        `json:"memo,omitempty"`
 }

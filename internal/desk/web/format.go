@@ -37,7 +37,7 @@ func recipientOf(book *addressbook.Book, address chain.Address) party {
 	return party{Address: address, Name: book.Name(address), Unknown: book.Unknown(address)}
 }
 
-// amount is a number such as 1,234.50, and the full name of its asset.
+// amount is a number such as 1,234.50, and the ID of its asset.
 type amount struct{ Number, Asset string }
 
 func amountOf(asset amounts.Asset, units api.Units) amount {

@@ -54,7 +54,7 @@ func NewCatalog(nodes *client.Client) *Catalog {
 	return &Catalog{nodes: nodes, known: assets.NewCatalog(nodes)}
 }
 
-// Named returns the asset of a full name, or POS. It refuses a name that is not that of the asset with its number.
+// Named returns the asset of an ID, or POS. It refuses an ID whose name is not that of the asset with its number.
 func (c *Catalog) Named(ctx context.Context, name string) (Asset, error) {
 	parsed, err := ParseName(name)
 	if err != nil {

@@ -26,7 +26,7 @@ func IsWrongName(err error) bool {
 func ParseName(written string) (chain.AssetName, error) {
 	name, err := chain.ParseAssetName(written)
 	if err != nil {
-		return name, NameError(fmt.Sprintf("%s is not an asset: write POS, or the full name NAME.HEIGHT.INDEX", textfile.Quote(written)))
+		return name, NameError(fmt.Sprintf("%s is not an asset: write POS, or the ID NAME.HEIGHT.INDEX", textfile.Quote(written)))
 	}
 	return name, nil
 }

@@ -240,7 +240,7 @@ func (l *Lost) remedy() string {
 	case LostSuperseded:
 		return "another transaction was made in its place, so it is not repeated"
 	case LostAsset:
-		return "an issue that is repeated gives the asset a new name: cancel this, and make it again with that name, " +
+		return "an issue that is repeated gives the asset a new ID: cancel this, and make it again with that ID, " +
 			"under a new --once"
 	case LostUnknown:
 		return "ask a node that has all blocks and the history of accounts, with --node"

@@ -103,7 +103,7 @@ type Sent struct {
 	PayAgain bool `json:"payAgain,omitempty"` // it failed permanently, so that paying again is safe
 	// MissingNonces are those of earlier transactions that the node does not have.
 	MissingNonces []uint64 `json:"missingNonces,omitempty"`
-	// Asset is the full name of the asset that a final issue has created.
+	// Asset is the ID of the asset that a final issue has created.
 	Asset string `json:"asset,omitempty"`
 
 	Tx *chain.Tx `json:"-"`

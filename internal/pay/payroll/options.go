@@ -106,7 +106,7 @@ func (o *Options) SetAsset(text string) error {
 	return nil
 }
 
-// assetOf returns the full name of a row's asset. from is the column of the written value, or nil.
+// assetOf returns the ID of a row's asset. from is the column of the written value, or nil.
 func (o *Options) assetOf(written string, from *column) (string, error) {
 	if written == "" && from != nil && simplify(from.name) == "tokenaddress" {
 		written = native
@@ -137,7 +137,7 @@ func (o *Options) assetOf(written string, from *column) (string, error) {
 		return "", fmt.Errorf("the asset %s %s", textfile.Quote(written),
 			o.Audience.Choose(contradicts, o.differsFromForm()+", or choose what it stands for"))
 	}
-	return "", amounts.NameError(fmt.Sprintf("%s is not an asset, because anyone can issue a symbol: write POS or a full name, or %s",
+	return "", amounts.NameError(fmt.Sprintf("%s is not an asset, because anyone can issue a symbol: write POS or an ID, or %s",
 		textfile.Quote(written), o.Audience.Choose("give --asset "+textfile.Quote(written+"=ASSET"), chooseAsset)))
 }
 

@@ -34,7 +34,7 @@ type Preview struct {
 	HeaderMayBePayment bool
 	// OtherSheets names those of a workbook that are skipped.
 	OtherSheets []string
-	// Currencies are the values of the asset's column that are not full names of assets.
+	// Currencies are the values of the asset's column that are not IDs of assets.
 	Currencies []string
 }
 

@@ -92,7 +92,7 @@ func isValue(field string) bool {
 	return isAmount(field) || isAsset(field) || address.MatchString(field)
 }
 
-// isAsset requires a letter, because a date such as 15.12.2026 has the form of a full name too.
+// isAsset requires a letter, because a date such as 15.12.2026 has the form of an ID too.
 func isAsset(text string) bool {
 	if strings.TrimSpace(text) != api.AssetPOS && strings.Count(text, ".") != 2 { // it saves making an error for each unused cell
 		return false

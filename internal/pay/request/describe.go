@@ -62,7 +62,7 @@ type Row struct {
 	Paid bool `json:"paid,omitempty"`
 	// Again means that it is paid even if its invoice is.
 	Again bool `json:"again,omitempty"`
-	// Formatted is the amount for people, with the asset's full name.
+	// Formatted is the amount for people, with the asset's ID.
 	Formatted string `json:"-"`
 
 	total int // the index of the total that it adds to

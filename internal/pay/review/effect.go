@@ -199,7 +199,7 @@ func (e *Effect) readTake(ctx context.Context, catalog *amounts.Catalog, tx *cha
 	return err
 }
 
-// addAsset lists an asset, and returns its full name.
+// addAsset lists an asset, and returns its ID.
 func (e *Effect) addAsset(ctx context.Context, catalog *amounts.Catalog, id chain.AssetID) (string, error) {
 	asset, err := catalog.Numbered(ctx, id)
 	if err != nil {

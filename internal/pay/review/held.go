@@ -45,7 +45,7 @@ func ReadHeld(ctx context.Context, nodes *client.Client, account chain.Address) 
 	return held
 }
 
-// Names lists the full names of the first assets, and counts the others. It is "" if there are none.
+// Names lists the IDs of the first assets, and counts the others. It is "" if there are none.
 func (h Held) Names() string { return h.List(func(b *api.Balance) string { return b.Asset }) }
 
 // List is [Held.Names] with another text for each asset.

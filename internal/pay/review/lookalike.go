@@ -17,7 +17,7 @@ const maxListed = 3
 // confusable maps lower-case characters that are easy to mistake for each other to one of them.
 var confusable = strings.NewReplacer("0", "o", "1", "i", "l", "i", "2", "z", "5", "s", "8", "b", "rn", "m", "vv", "w")
 
-// looksLike reports whether two full names are of different assets with the same or a confusable symbol.
+// looksLike reports whether two IDs are of different assets with the same or a confusable symbol.
 func looksLike(a, b string) bool { return a != b && outline(a) == outline(b) }
 
 func outline(asset string) string {
@@ -51,7 +51,7 @@ func (r *Reviewer) lookalikeWarnings(ctx context.Context, tx *chain.Tx) []string
 		}
 	}
 	if !complete {
-		warnings = append(warnings, "not all holdings could be compared with the assets of this deal: check their full names")
+		warnings = append(warnings, "not all holdings could be compared with the assets of this deal: check their IDs")
 	}
 	return warnings
 }

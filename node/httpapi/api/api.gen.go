@@ -153,7 +153,7 @@ type Asset struct {
 	// AboutHex Only if the memo is not UTF-8.
 	AboutHex Hex `json:"aboutHex,omitempty"`
 
-	// Asset The full name.
+	// Asset The ID.
 	Asset string `json:"asset"`
 
 	// Control `none`: the issuer cannot touch holdings; `freeze`: it can freeze and take them; `allowlist`: they also start frozen.
@@ -442,7 +442,7 @@ type Entry struct {
 	// ApprovedBy The keys that signed for this account, written as addresses. Absent if it did not sign.
 	ApprovedBy []Address `json:"approvedBy,omitempty"`
 
-	// Asset `POS`, or the full name of another asset. Compare all of it.
+	// Asset `POS`, or the ID of another asset. Compare all of it.
 	Asset string `json:"asset"`
 
 	// Counterparty The other account; for stake, the validator. Absent for `fee` and `forged`.
@@ -862,7 +862,7 @@ type Params = chain.Params
 type Part struct {
 	Amount Amount `json:"amount"`
 
-	// Asset `POS`, or the full name of another asset. In a pending transaction, an asset that does not exist has the name `?`.
+	// Asset `POS`, or the ID of another asset. In a pending transaction, an asset that does not exist has the name `?`.
 	Asset string  `json:"asset"`
 	From  Address `json:"from"`
 
@@ -1203,7 +1203,7 @@ type Time = Timestamp
 
 // Transaction defines model for Transaction.
 type Transaction struct {
-	// Asset Of a final issue: the full name of the new asset.
+	// Asset Of a final issue: the ID of the new asset.
 	Asset     string `json:"asset,omitempty"`
 	BlockHash *Hash  `json:"blockHash,omitempty"`
 
@@ -1235,7 +1235,7 @@ type Tx struct {
 	// Approvals Absent if there are none. If there are any, `signature` may be all zeros.
 	Approvals *[]Approval `json:"approvals,omitempty"`
 
-	// Asset Of a freeze or a take, and of an issue once it is final: the full name of the asset.
+	// Asset Of a freeze or a take, and of an issue once it is final: the ID of the asset.
 	Asset string `json:"asset,omitempty"`
 
 	// Barred Of a decide about the validator `to`: whether it is kept out of the validator set.
@@ -1498,7 +1498,7 @@ type GetAccountParams struct {
 	// Proof Add a proof against the state root of a final block.
 	Proof *bool `form:"proof,omitempty" json:"proof,omitempty"`
 
-	// Asset Add `holding`, the balance of the asset with this full name. POS adds nothing.
+	// Asset Add `holding`, the balance of the asset with this ID. POS adds nothing.
 	Asset *string `form:"asset,omitempty" json:"asset,omitempty"`
 }
 

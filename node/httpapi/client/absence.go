@@ -43,7 +43,7 @@ func (q question[T]) showsAbsence(err error, from *visit) bool {
 	return false
 }
 
-// assetID reads the full name of an asset, or its number.
+// assetID reads the ID of an asset, or its number.
 func assetID(text string) (chain.AssetID, bool) {
 	if name, err := chain.ParseAssetName(text); err == nil {
 		return name.ID, true

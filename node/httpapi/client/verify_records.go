@@ -103,7 +103,7 @@ func showsRecord(shown *api.UsedBy, record *ledger.Ticket) bool {
 	return shown.Id == record.ID && shown.Height == record.Height && sameName
 }
 
-// VerifyHolding checks the proofs of a.Holding for the asset with a full name, such as EURB.812.3, and returns the
+// VerifyHolding checks the proofs of a.Holding for the asset with an ID, such as EURB.812.3, and returns the
 // holding that they prove. Use the result, because the values in a.Holding are only the node's claim. set must be the
 // validator set at the height of the account's proof.
 func (v *Verifier) VerifyHolding(set *stake.Set, a *api.Account, asset string) (*api.Holding, error) {

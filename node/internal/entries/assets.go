@@ -7,7 +7,7 @@ import (
 	"github.com/posnet/posnet/node/httpapi/api"
 )
 
-// Names returns the full name of an asset other than POS. Assets never change, so any later state knows it.
+// Names returns the ID of an asset other than POS. Assets never change, so any later state knows it.
 type Names func(asset chain.AssetID) (string, error)
 
 // setAsset sets the asset of the lines that follow.

@@ -30,7 +30,7 @@ type scene struct {
 
 	deskURL, deskToken string // both are empty without a desk
 
-	euros   string // the full name of the asset, once [scene.play] has issued it
+	euros   string // the ID of the asset, once [scene.play] has issued it
 	invoice string // the name of the payment that waits, once [scene.proposeInvoice] has succeeded
 }
 

@@ -60,7 +60,7 @@ func TestAWrongNameOfAnAssetStopsTheCommand(t *testing.T) {
 	s := newScene(t)
 	s.chain.Trade()
 
-	for name, says := range map[string]string{"EURB": "the full name", "EURO.3.0": "is EURB.3.0", "EURB.3.1": "no such asset"} {
+	for name, says := range map[string]string{"EURB": "the ID", "EURO.3.0": "is EURB.3.0", "EURB.3.1": "no such asset"} {
 		start(t, s.posting("--asset", name, "--from", "1")).expectFailure(says)
 	}
 }

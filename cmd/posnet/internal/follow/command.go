@@ -89,7 +89,7 @@ them, and continue with --undone. With --on-loss notify, it sends the notice ent
 
 	f := cmd.Flags()
 	f.StringSliceVar(&o.accounts, "accounts", nil, "`addresses` or key files, with commas (default: all accounts)")
-	f.StringSliceVar(&o.assets, "asset", []string{api.AssetPOS}, "full names of `assets`, with commas, or * for all")
+	f.StringSliceVar(&o.assets, "asset", []string{api.AssetPOS}, "IDs of `assets`, with commas, or * for all")
 	f.Uint64Var(&o.from, "from", 0, "begin at the block of this `height`, unless the cursor file exists (default without --post: now)")
 	f.StringVar(&o.post, "post", "", "send each entry to this `URL`; needs --asset, --from, --secret-file and --cursor-file")
 	cli.PathVar(f, &o.secretFile, "secret-file", "", "`file` with the secret that signs requests: whsec_ and base64")

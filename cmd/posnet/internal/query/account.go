@@ -86,7 +86,7 @@ A recovered chain also needs the recovery file that you trust, with --recovery.`
 		},
 	}
 	cmd.Flags().BoolVar(&verify, "verify", false, "prove the account against the validators' signatures")
-	cmd.Flags().StringVar(&assetFlag, "asset", api.AssetPOS, "full `name` of an asset whose balance is shown too")
+	cmd.Flags().StringVar(&assetFlag, "asset", api.AssetPOS, "`ID` of an asset whose balance is shown too")
 	flagvalue.RefuseEmpty(cmd.Flags().Lookup("asset"), "get only the balance of POS")
 	cli.PathVar(cmd.Flags(), &trusted.genesis, "genesis", "", "genesis `file` to trust")
 	flagvalue.RefuseEmpty(cmd.Flags().Lookup("genesis"), "trust the genesis of --genesis-hash")

@@ -29,11 +29,11 @@ type assetAnswer struct {
 func queryAsset(r *cli.Remote) *cobra.Command {
 	var holders holderFlags
 	cmd := &cobra.Command{
-		Use:   "asset NAME",
+		Use:   "asset ID",
 		Short: "The issuer of an asset, its powers, and the outstanding amount",
 		Long: `The issuer of an asset, what it can do to holdings, and the outstanding amount. Only that amount ever changes.
 
-NAME is the full name, as 'posnet tx issue' and 'posnet query balances' print it. Anyone can issue an asset with the
+'posnet tx issue' and 'posnet query balances' print the ID. Anyone can issue an asset with the
 same letters and description, so compare the issuer.
 
 --holders reads all holdings of the chain, in pages. Payments that happen meanwhile may be counted twice, or not at all.

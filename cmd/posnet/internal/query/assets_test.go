@@ -16,7 +16,7 @@ func newMarket(t *testing.T) (*books, *httpapitest.Market) {
 	return &books{t: t, solo: solo, node: node}, solo.Trade()
 }
 
-func TestQueriesShowAssetsWithTheirFullNamesAndDecimals(t *testing.T) {
+func TestQueriesShowAssetsWithTheirIDsAndDecimals(t *testing.T) {
 	t.Parallel()
 	b, m := newMarket(t)
 	values := strings.NewReplacer(
@@ -65,7 +65,7 @@ func TestQueriesRefuseAWrongNameOfAnAsset(t *testing.T) {
 	b, m := newMarket(t)
 
 	b.refused("POS has no issuer", "asset", "POS")
-	for name, says := range map[string]string{"EURB": "the full name", "EURO.3.0": "is EURB.3.0", "EURB.3.1": "no such asset"} {
+	for name, says := range map[string]string{"EURB": "the ID", "EURO.3.0": "is EURB.3.0", "EURB.3.1": "no such asset"} {
 		b.refused(says, "asset", name)
 		b.refused(says, "statement", m.Acme.Address.String(), "--asset", name)
 	}

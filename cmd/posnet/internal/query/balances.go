@@ -27,7 +27,7 @@ func queryBalances(r *cli.Remote) *cobra.Command {
 		Long: `The balances of an account, in POS and each asset, in the order of their issue. An issuer's balance is minus the
 outstanding amount. The JSON has amounts in base units, and each asset's decimals.
 
-Anyone can issue an asset of any name and send it to any account. Trust an asset only by its full name, such as
+Anyone can issue an asset of any name and send it to any account. Trust an asset only by its ID, such as
 EURB.812.3: 'posnet query asset' shows who has issued it.`,
 		Example:     "  posnet query balances alice.pem\n  posnet query balances pos1… -o json",
 		Annotations: map[string]string{cli.TimeoutPerRequest: "yes"},

@@ -100,7 +100,7 @@ func TestAStatementExplainsWhyItCannotBeMade(t *testing.T) {
 		"--until noon":                          "is not a time",
 		"--since 2026-02-01 --until 2026-02-01": "is not after",
 		"--asset *":                             "is of one asset",
-		"--asset pos":                           "write POS, or the full name",
+		"--asset pos":                           "write POS, or the ID",
 		"--asset EURB.812.3":                    "there is no such asset",
 		"--output ods":                          "use table, json, csv or xlsx",
 	} {

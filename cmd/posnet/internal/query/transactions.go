@@ -18,7 +18,7 @@ import (
 	"github.com/posnet/posnet/node/settlement"
 )
 
-// units has the unit of each asset in some transactions, by its full name.
+// units has the unit of each asset in some transactions, by its ID.
 type units map[string]assets.Unit
 
 // readUnits looks up the assets whose amounts the transactions have.

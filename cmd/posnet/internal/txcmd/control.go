@@ -62,7 +62,7 @@ func (s *txFlags) controlling(
 	cmd *cobra.Command, kind chain.TxKind, payload func(amounts.Asset, []string) ([]byte, error),
 ) *cobra.Command {
 	var name string
-	cmd.Flags().StringVar(&name, "asset", "", "full `name` of the asset, such as EURB.812.3")
+	cmd.Flags().StringVar(&name, "asset", "", "`ID` of the asset, such as EURB.812.3")
 	s.completeAssets(cmd)
 	cmd.ValidArgsFunction = keyfile.CompleteFirstAccount
 

@@ -26,8 +26,8 @@ func dealCommand(s *txFlags) *cobra.Command {
 		Long: `Make up to 100 payments in one transaction, in any assets: all of them happen, or none. Every account that pays must
 approve. If that is not only yours, write the deal to a file with --once and --out, and let the others run 'posnet tx approve'.
 
-Each --part is a payment: FROM,TO,AMOUNT,ASSET[,MEMO]. FROM and TO are addresses or key files, and ASSET is POS or a full
-name such as EURB.812.3. A memo has at most 40 bytes; a payment without one has that of --memo. Your account pays the fee,
+Each --part is a payment: FROM,TO,AMOUNT,ASSET[,MEMO]. FROM and TO are addresses or key files, and ASSET is POS or an
+ID such as EURB.812.3. A memo has at most 40 bytes; a payment without one has that of --memo. Your account pays the fee,
 and need not occur in any payment.
 
 --parts pays a payroll: a CSV file with one payment in each row, all from your account. It checks every row and the sum, and then pays deals

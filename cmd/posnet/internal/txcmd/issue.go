@@ -15,8 +15,8 @@ func issueCommand(s *txFlags) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "issue NAME",
 		Short: "Create an asset of your own",
-		Long: `Create an asset, with your account as its issuer. NAME has 1 to 12 letters and digits, and is not unique. The asset's full
-name, such as EURB.812.3, is known when the transaction is final, and the command prints it if it waits. --memo describes the asset.
+		Long: `Create an asset, with your account as its issuer. NAME has 1 to 12 letters and digits, and is not unique. The asset's
+ID, such as EURB.812.3, is known when the transaction is final, and the command prints it if it waits. --memo describes the asset.
 
 What the issuer pays with 'posnet tx transfer --asset' is minted, and what it receives is burnt. Nothing about an asset
 can be changed later. A thief of the issuer's key can mint up to --limit, so set one, and give the account several keys

@@ -105,7 +105,7 @@ func showEffect(w io.Writer, o shown) {
 	if o.Asset != "" {
 		cli.Row(w, "asset", o.Asset)
 	} else if o.Tx.Kind == chain.TxIssue && o.Status == api.OutcomePending {
-		cli.Row(w, "asset", "gets its full name when this is final: posnet tx resume --wait "+o.ID.String())
+		cli.Row(w, "asset", "gets its ID when this is final: posnet tx resume --wait "+o.ID.String())
 	}
 }
 

@@ -82,7 +82,7 @@ The amount all is the balance of POS, less the fee and the cost of the account's
 		},
 	}
 	cmd.Flags().StringVar(&asset, "asset", cmp.Or(cli.DefaultAsset(), api.AssetPOS),
-		"full `name` of the asset, such as EURB.812.3; "+cli.AssetVariable+" sets the default")
+		"`ID` of the asset, such as EURB.812.3; "+cli.AssetVariable+" sets the default")
 	cmd.Flags().Lookup("asset").DefValue = api.AssetPOS // help never shows a variable's value
 	s.completeAssets(cmd)
 	return cmd
