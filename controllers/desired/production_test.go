@@ -12,7 +12,7 @@ import (
 )
 
 // gatewayAPI publishes the schema of HTTPRoute. The test downloads it, so it is not a dependency in go.mod.
-const gatewayAPI = "sigs.k8s.io/gateway-api@v1.6.3"
+const gatewayAPI = "sigs.k8s.io/gateway-api@v1.7.1"
 
 // The CRD's CEL rules need an API server: see TestClusterAcceptsTheSpecsOfTheProductionPage.
 func TestTheSpecsOfTheProductionPageFitTheCRD(t *testing.T) {

@@ -2,11 +2,14 @@ module github.com/posnet/posnet/hack/bench
 
 go 1.27.0
 
+// The benchmarks compare with the newest CometBFT 0.x as it was released. The indirect requirements are therefore its own: raising
+// them would replace its database and its network library.
+
 tool github.com/cometbft/cometbft/cmd/cometbft
 
 require (
 	github.com/cometbft/cometbft v0.40.1
-	github.com/dustin/go-humanize v1.0.1
+	github.com/dustin/go-humanize v1.1.0
 	github.com/gorilla/websocket v1.5.3
 	github.com/oasisprotocol/curve25519-voi v0.0.0-20230904125328-1f23a7beb09a
 )
