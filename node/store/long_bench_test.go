@@ -5,7 +5,6 @@ import (
 	"math/rand/v2"
 	"os"
 	"path/filepath"
-	"runtime/debug"
 	"slices"
 	"strconv"
 	"syscall"
@@ -26,7 +25,6 @@ func BenchmarkLongChain(b *testing.B) {
 	const txs, inUse, last = 10_000, 100_000, 100
 	accounts := settingOf(b, "POSNET_BENCH_ACCOUNTS", inUse, inUse)
 	caches := int64(settingOf(b, "POSNET_BENCH_CACHE_MIB", 16, 512)) << 20
-	defer debug.SetGCPercent(debug.SetGCPercent(60)) // as posnet node does
 	s := importedStore(b, accounts, Options{}.WithCaches(caches))
 	defer func() {
 		if err := s.Close(); err != nil {
