@@ -5,19 +5,17 @@ import (
 	"os"
 	"regexp"
 	"strings"
-
-	"github.com/posnet/posnet/hack/localkube/internal/build"
 )
 
 // variable chooses the version of Kubernetes.
 const variable = "KUBERNETES_VERSION"
 
 // defaultVersion is the newest version that the tests run on.
-const defaultVersion = build.KubernetesVersion
+const defaultVersion = "1.34.3"
 
 // Version is a version of Kubernetes.
 type Version struct {
-	Number string // "1.38.0"
+	Number string // "1.34.3"
 	Chosen bool   // by the user, so that no other will do
 }
 
