@@ -119,6 +119,10 @@ linters:
         linters: [errcheck]
       - path: ^hack/localkube/(cmd/localkube/main|internal/cluster/write|internal/layout/layout|smoke/agent/main)\.go$
         linters: [depguard, gocritic, nilerr, revive]
+      # These files are older than the rules that report them. They have no credential, and only a loopback port serves profiles.
+      - path: ^(controllers/chainclient/client|node/keys/refuse|pkg/telemetry/private)\.go$
+        text: "G10[18]: "
+        linters: [gosec]
       # The newer form of dashboards is one that Grafana 11 does not read.
       - text: "SA1019: .*Prefer using dashboardv2"
         linters: [staticcheck]

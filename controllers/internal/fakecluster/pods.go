@@ -48,7 +48,7 @@ func (w *Cluster) ReadyPods() (list []string) {
 	return list
 }
 
-// images of the pods by ordinal, by their tag.
+// Tags lists the tags of the pods' images, by ordinal.
 func (w *Cluster) Tags() string {
 	w.T.Helper()
 	pods := w.Pods()

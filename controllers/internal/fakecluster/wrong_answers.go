@@ -7,7 +7,7 @@ import (
 	"github.com/posnet/posnet/node/chain"
 )
 
-// These are faults that an operator of stake must bear. bent changes what nodes answer.
+// AlteredNodes changes what the nodes answer, for the faults that an operator of stake must bear.
 type AlteredNodes struct {
 	*Cluster
 	AccountAnswer func() error
