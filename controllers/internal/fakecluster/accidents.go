@@ -102,8 +102,10 @@ func (w *Cluster) Recreate(class string) {
 	w.CollectGarbage(old)
 	w.Clock = w.Clock.Add(time.Hour)
 	w.Must(w.API.Create(w.T.Context(), &v1alpha1.PoSNetwork{
-		ObjectMeta: metav1.ObjectMeta{Name: Name, Namespace: Namespace, UID: w.UID(), Generation: 1, CreationTimestamp: metav1.NewTime(w.Clock)},
-		Spec:       spec,
+		ObjectMeta: metav1.ObjectMeta{
+			Name: Name, Namespace: Namespace, UID: w.UID(), Generation: 1, CreationTimestamp: metav1.NewTime(w.Clock),
+		},
+		Spec: spec,
 	}))
 }
 

@@ -138,7 +138,8 @@ func init() {
 var testScheme = func() *runtime.Scheme {
 	s := runtime.NewScheme()
 	for _, add := range []func(*runtime.Scheme) error{
-		corev1.AddToScheme, appsv1.AddToScheme, policyv1.AddToScheme, networkingv1.AddToScheme, rbacv1.AddToScheme, autoscalingv1.AddToScheme,
+		corev1.AddToScheme, appsv1.AddToScheme, policyv1.AddToScheme, networkingv1.AddToScheme,
+		rbacv1.AddToScheme, autoscalingv1.AddToScheme,
 		batchv1.AddToScheme, v1alpha1.AddToScheme,
 	} {
 		if err := add(s); err != nil {
@@ -154,8 +155,10 @@ func New(t *testing.T, spec string) *Cluster {
 	skipIfSequential(t)
 	w := &Cluster{
 		T: t, Clock: time.Unix(1_700_000_000, 0), Disks: map[string]*Disk{}, Down: map[string]bool{},
-		NoImage: map[string]bool{}, Needs: map[int32]string{}, Unplaced: map[int32]bool{}, Full: map[string]bool{}, specs: map[string]string{},
-		Room: map[int32]chainclient.Disk{}, Joins: map[int32]string{}, Says: map[int32]string{}, Forked: map[int32]bool{}, Released: map[int32]bool{},
+		NoImage: map[string]bool{}, Needs: map[int32]string{}, Unplaced: map[int32]bool{},
+		Full: map[string]bool{}, specs: map[string]string{},
+		Room: map[int32]chainclient.Disk{}, Joins: map[int32]string{}, Says: map[int32]string{},
+		Forked: map[int32]bool{}, Released: map[int32]bool{},
 		StoredGeneses: map[string]bool{}, Adopted: map[string]bool{}, Accounts: map[string]bool{},
 	}
 	objects := newStore(testScheme)
@@ -228,8 +231,10 @@ func (w *Cluster) Operator() *controllers.Reconciler {
 	c := interceptor.NewClient(interceptor.NewClient(w.API, w.admission()), w.Hooks())
 	return &controllers.Reconciler{
 		Client: c, Reader: c, Nodes: w, Events: events.NewFakeRecorder(1000), Log: slog.New(slog.DiscardHandler),
-		Config: controllers.Config{Image: "posnet:v1", ClusterDomain: "cluster.local", PollInterval: 15 * time.Second, CanaryPeriod: 30 * time.Second},
-		Now:    func() time.Time { return w.Clock },
+		Config: controllers.Config{
+			Image: "posnet:v1", ClusterDomain: "cluster.local", PollInterval: 15 * time.Second, CanaryPeriod: 30 * time.Second,
+		},
+		Now: func() time.Time { return w.Clock },
 	}
 }
 
@@ -290,7 +295,9 @@ func (w *Cluster) Hooks() interceptor.Funcs {
 		Delete: func(ctx context.Context, c client.WithWatch, o client.Object, opts ...client.DeleteOption) error {
 			return call("delete "+o.GetName(), true, func() error { return c.Delete(ctx, o, opts...) })
 		},
-		SubResourceCreate: func(ctx context.Context, c client.Client, sub string, o, body client.Object, opts ...client.SubResourceCreateOption) error {
+		SubResourceCreate: func(
+			ctx context.Context, c client.Client, sub string, o, body client.Object, opts ...client.SubResourceCreateOption,
+		) error {
 			return call("create "+sub+" "+o.GetName(), true, func() error {
 				if w.Admit != nil {
 					if err := w.Admit("pods/"+sub, body); err != nil {
