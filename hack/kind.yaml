@@ -11,3 +11,7 @@ kubeadmConfigPatches:
     apiServer:
       extraArgs:
         enable-admission-plugins: NodeRestriction,OwnerReferencesPermissionEnforcement
+  # From Kubernetes 1.35 on, the kubelet would not start on a machine with cgroup v1.
+  - |
+    kind: KubeletConfiguration
+    failCgroupV1: false

@@ -78,7 +78,7 @@ choose_cluster() {
 choose_cluster_or_none() {
   local embedded kind current up="" why
   if [[ -n "${KUBERNETES_VERSION:-}" && ! "${KUBERNETES_VERSION#v}" =~ ^[0-9]+\.[0-9]+\.[0-9]+$ ]]; then
-    die "KUBERNETES_VERSION=$KUBERNETES_VERSION is not a version of Kubernetes: give all three numbers, such as 1.34.3"
+    die "KUBERNETES_VERSION=$KUBERNETES_VERSION is not a version of Kubernetes: give all three numbers, such as $KIND_KUBERNETES"
   fi
   case "${CLUSTER:-}" in
     embedded | kind | current)

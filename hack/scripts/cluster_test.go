@@ -59,7 +59,7 @@ const kubectlVersion = `if [ "$1" = version ]; then echo "Client Version: v1.34.
 `
 
 // A stand-in for kind that records what it is asked to do, and remembers whether a cluster is there.
-const recordingKind = `if [ "$1" = version ]; then echo "kind v0.33.0 go1.26.6 linux/amd64"; exit; fi
+const recordingKind = `if [ "$1" = version ]; then echo "kind v0.34.0 go1.26.6 linux/amd64"; exit; fi
 echo "$*" >>"$HOME/kind"
 case "$1 $2" in
   "get clusters") if [ -f "$HOME/up" ]; then echo posnet; fi ;;

@@ -158,7 +158,7 @@ esac`}
 func TestAnOldKindIsNotUsed(t *testing.T) {
 	t.Parallel()
 	for version, fetched := range map[string]bool{
-		"v0.9.0": true, "v0.25.0": true, "v0.30.0": true, "v0.31.0": false, "v0.100.0": false, "v1.0.0": false,
+		"v0.9.0": true, "v0.25.0": true, "v0.33.0": true, "v0.34.0": false, "v0.100.0": false, "v1.0.0": false,
 	} {
 		installed := map[string]string{"kind": "echo kind " + version + " go1.26.6 linux/amd64"}
 		out, _ := succeeds(t, "tool kind", nil, installed, servingCurl(sumOfProgram))

@@ -121,11 +121,11 @@ need_c_compiler() {
   apt_install gcc libc6-dev
 }
 
-# The Kubernetes of a new kind cluster, and of the kubectl that is fetched for it. The tests have run on this version,
-# whereas the default of kind changes with each of its releases.
-KIND_KUBERNETES=1.34.3
+# The Kubernetes of a new kind cluster, and of the kubectl that is fetched for it. The image is the default of kind 0.34.0.
+# It is pinned because that default changes with each release of kind.
+KIND_KUBERNETES=1.38.0
 # shellcheck disable=SC2034 # for the scripts that source this file
-KIND_NODE_IMAGE="kindest/node:v$KIND_KUBERNETES@sha256:08497ee19eace7b4b5348db5c6a1591d7752b164530a36f855cb0f2bdcbadd48"
+KIND_NODE_IMAGE="kindest/node:v$KIND_KUBERNETES@sha256:c5e78f4b27a62c386aa83d7eb06611c86cba355c32b4dfd0cd22cadeab894010"
 
 # tree_files PATTERN... lists the files of the tree that match, including those that are not committed yet.
 tree_files() {
@@ -273,7 +273,7 @@ apt_install() {
 
 # minio_ready puts MinIO on PATH for the tests of S3. If it is missing, it comes from conda-forge.
 minio_ready() {
-  local version=2025.01.20.14.49.07
+  local version=2025.01.20.14.49.07 # the newest that conda-forge has
   local prefix="$CACHE/minio/$version"
   PATH="$PATH:$prefix/bin"
   have minio || conda_install "installing MinIO (once)" "$prefix" "minio-server==$version"
@@ -286,7 +286,7 @@ has_postgres() {
 }
 
 # postgres_ready installs PostgreSQL from conda-forge if it is missing. Unlike a system package, that needs no root.
-postgres_ready() { has_postgres || conda_install "installing PostgreSQL (once)" "$CACHE/postgresql" postgresql=17; }
+postgres_ready() { has_postgres || conda_install "installing PostgreSQL (once)" "$CACHE/postgresql" postgresql=18; }
 
 # conda_install TEXT PREFIX ARGUMENT... replaces PREFIX with packages of conda-forge. It fails without a package manager.
 conda_install() {

@@ -9,7 +9,7 @@ name="${1:-}"
 suitable() {
   case "$name" in
     helm) [[ "$(helm version --template '{{.Version}}' 2>/dev/null)" == v4* ]] ;; # the chart is for Helm 4
-    kind) version_at_least 0 31 "$(kind version 2>/dev/null)" ;; # the pinned node image was published with that version
+    kind) version_at_least 0 34 "$(kind version 2>/dev/null)" ;; # the pinned node image was published with that version
     kubectl) version_at_least 1 30 "$(kubectl version --client 2>/dev/null)" ;; # the oldest Kubernetes of the chart
   esac
 }
@@ -29,9 +29,9 @@ case "$(uname -m)" in
 esac
 kubernetes="${KUBERNETES_VERSION:-$KIND_KUBERNETES}"
 case "$name" in
-  kind) version=v0.33.0 url="https://kind.sigs.k8s.io/dl/v0.33.0/kind-$system-$machine" sum=sha256sum ;;
+  kind) version=v0.34.0 url="https://kind.sigs.k8s.io/dl/v0.34.0/kind-$system-$machine" sum=sha256sum ;;
   kubectl) version="v${kubernetes#v}" url="https://dl.k8s.io/release/v${kubernetes#v}/bin/$system/$machine/kubectl" sum=sha256 ;;
-  helm) version=v4.2.0 url="https://get.helm.sh/helm-v4.2.0-$system-$machine.tar.gz" sum=sha256sum ;;
+  helm) version=v4.3.3 url="https://get.helm.sh/helm-v4.3.3-$system-$machine.tar.gz" sum=sha256sum ;;
   *) die "usage: released-program.sh kind|kubectl|helm" ;;
 esac
 

@@ -41,7 +41,8 @@ func (s Store) compile(ctx context.Context, report *progress.Reporter, noPackage
 	report.Say(`Kubernetes %s is compiled, which takes about 20 minutes on two cores, because
   %v, and
   %v.
-It takes a minute with micromamba: press Ctrl-C, install it (https://mamba.readthedocs.io), and try again.`, build.KubernetesVersion, noPackages, noReleases)
+With micromamba, %s takes a minute: press Ctrl-C, install it (https://mamba.readthedocs.io), and try again without %s.`,
+		build.KubernetesVersion, noPackages, noReleases, newestPackaged, variable)
 	dir, err := s.compiledDir()
 	if err != nil {
 		return "", err

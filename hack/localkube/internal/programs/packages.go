@@ -48,9 +48,20 @@ var pixi = manager{
 	bin: "envs/localkube/bin",
 }
 
-// packages are what is installed. Except for Kubernetes and helm these are the only versions that conda-forge has.
+// newestPackaged is the newest Kubernetes that conda-forge has.
+const newestPackaged = "1.34.3"
+
+// packaged returns the version to install from packages. The default has no package, and compiling it takes too long.
+func (v Version) packaged() string {
+	if v.Chosen {
+		return v.Number
+	}
+	return newestPackaged
+}
+
+// packages are what is installed. etcd, CoreDNS and Helm have the newest versions that conda-forge has.
 func packages(v Version) []string {
-	return []string{"kubernetes-server=" + v.Number, "kubernetes-client=" + v.Number, "etcd=3.4.16", "coredns=1.8.4", "kubernetes-helm=4.2.0"}
+	return []string{"kubernetes-server=" + v.packaged(), "kubernetes-client=" + v.packaged(), "etcd=3.4.16", "coredns=1.8.4", "kubernetes-helm=4.2.0"}
 }
 
 // errNoManager says that no package manager is on PATH.
@@ -63,7 +74,7 @@ func (s Store) install(ctx context.Context, report *progress.Reporter, dir strin
 		if err != nil {
 			continue
 		}
-		return report.Step(ctx, "install Kubernetes "+s.Version.Number+" with "+m.name, func(ctx context.Context, step *progress.Step) error {
+		return report.Step(ctx, "install Kubernetes "+s.Version.packaged()+" with "+m.name, func(ctx context.Context, step *progress.Step) error {
 			prefix := filepath.Join(dir, "packages")
 			defer os.RemoveAll(prefix)
 			cmd := exec.CommandContext(ctx, path, append(m.args(prefix), packages(s.Version)...)...)
@@ -75,7 +86,7 @@ func (s Store) install(ctx context.Context, report *progress.Reporter, dir strin
 					step.Detail("%.60s", line)
 				}
 			}); err != nil {
-				return fmt.Errorf("%s cannot install Kubernetes %s: %w", m.name, s.Version.Number, reason(err))
+				return fmt.Errorf("%s cannot install Kubernetes %s: %w", m.name, s.Version.packaged(), reason(err))
 			}
 			step.Detail("")
 			return take(filepath.Join(prefix, m.bin), dir)

@@ -99,7 +99,7 @@ func (s Store) find() (set Set, missing bool, err error) {
 // dir is named after everything that decides what is in it.
 func (s Store) dir() string {
 	key := sha256.Sum256(fmt.Appendf(nil, "%q %q", packages(s.Version), s.Releases.list(s.Version, "")))
-	return filepath.Join(s.Cache, fmt.Sprintf("kubernetes-%s-%x", s.Version.Number, key[:4]))
+	return filepath.Join(s.Cache, fmt.Sprintf("kubernetes-%x", key[:4]))
 }
 
 func exists(path string) bool {

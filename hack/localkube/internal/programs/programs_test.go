@@ -116,6 +116,25 @@ func TestEveryPackageManagerInstallsOnceWhatIsMissing(t *testing.T) {
 	}
 }
 
+func TestWithoutAChoiceThePackageManagerInstallsTheNewestPackage(t *testing.T) {
+	f := newFixture(t)
+	f.Version = Version{Number: defaultVersion}
+	f.manager("micromamba", "bin=$4/bin\n"+making)
+	set, err := f.Ensure(t.Context(), f.report)
+	if err != nil {
+		t.Fatal(err)
+	}
+	text, err := os.ReadFile(filepath.Join(set.Dir, "kubelet"))
+	if err != nil || !strings.Contains(string(text), "kubernetes-server="+newestPackaged) {
+		t.Errorf("installed with %q, %v; want version %s", text, err, newestPackaged)
+	}
+
+	f.Version.Chosen = true
+	if _, missing, err := f.find(); err != nil || !missing {
+		t.Errorf("missing=%v, %v; the older package must not pass for a chosen %s", missing, err, defaultVersion)
+	}
+}
+
 func TestAPackageManagerThatFailsIsQuotedInFewLines(t *testing.T) {
 	for name, c := range map[string]struct{ output, want string }{
 		"micromamba": {`Resolving Environment Starting

@@ -36,9 +36,9 @@ var Official = Releases{
 
 // The versions beside Kubernetes are those that hack/localkube/kube and hack/tools pin.
 const (
-	etcdVersion    = "3.6.13"
-	corednsVersion = "1.14.7"
-	helmVersion    = "4.3.1"
+	etcdVersion    = "3.7.5"
+	corednsVersion = "1.15.0"
+	helmVersion    = "4.3.3"
 )
 
 // release is one published file.

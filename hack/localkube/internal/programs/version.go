@@ -5,17 +5,19 @@ import (
 	"os"
 	"regexp"
 	"strings"
+
+	"github.com/posnet/posnet/hack/localkube/internal/build"
 )
 
 // variable chooses the version of Kubernetes.
 const variable = "KUBERNETES_VERSION"
 
 // defaultVersion is the newest version that the tests run on.
-const defaultVersion = "1.34.3"
+const defaultVersion = build.KubernetesVersion
 
 // Version is a version of Kubernetes.
 type Version struct {
-	Number string // "1.34.3"
+	Number string // "1.38.0"
 	Chosen bool   // by the user, so that no other will do
 }
 
