@@ -53,6 +53,8 @@ type office struct {
 	asked     atomic.Int64 // requests to the node
 	bookReads atomic.Int64
 	copied    uint64 // records that copyRecord has added
+
+	blockReads atomic.Int64 // among those that were asked
 }
 
 func newOffice(t testing.TB) *office {
@@ -113,6 +115,10 @@ func as(t testing.TB, token string) context.Context {
 
 func (o *office) serve(node http.Handler, w http.ResponseWriter, r *http.Request) {
 	o.asked.Add(1)
+	if strings.Contains(r.URL.Path, "/blocks/") {
+		o.blockReads.Add(1)
+	}
+
 	if o.isDown.Load() {
 		w.WriteHeader(http.StatusBadGateway)
 		return
@@ -213,7 +219,7 @@ func (o *office) made(name string, expiry payer.Expiry, parts ...chain.Part) *re
 	o.t.Helper()
 	tx := chain.Tx{From: parts[0].From}
 	payer.SetPayments(&tx, parts)
-	r, err := request.Propose(o.ctx, o.engine, payer.Order{Name: name, Tx: tx, Terms: payer.Terms{Expiry: expiry}})
+	r, err := request.Propose(o.ctx, o.engine, payer.Order{Name: name, Tx: tx, Expiry: expiry})
 	o.must(err)
 	return r
 }
@@ -259,7 +265,7 @@ func (o *office) cents(memos ...string) (parts []chain.Part) {
 }
 
 func (o *office) approval(r *request.Request, by httpapitest.Party) desk.Approval {
-	a := desk.Approval{Signer: chain.Signer{Account: o.Acme.Address, Key: by.Address}}
+	a := desk.Approval{Account: o.Acme.Address, Key: by.Address}
 	for _, message := range r.Messages(o.Acme.Address) {
 		signature := by.Key.Sign(message)
 		a.Signatures = append(a.Signatures, signature[:])

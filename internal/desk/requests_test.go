@@ -79,6 +79,31 @@ func TestTheListAndTheHistoryReadWhatWaitsTogether(t *testing.T) {
 	}
 }
 
+func TestTheRecordOfARunReadsEachBlockOnce(t *testing.T) {
+	t.Parallel()
+	o := newOffice(t)
+	run := o.longRun(2000)
+	o.approve(run, o.Alice, o.Bob)
+	o.blockReads.Store(0)
+	o.settle()
+	record, err := o.RecordOf(o.ctx, o.is(run, request.Final))
+	o.must(err)
+	reads := o.blockReads.Load()
+
+	heights := map[uint64]bool{}
+	for i, deal := range record.Deals {
+		heights[deal.Height] = true
+		block, err := o.Nodes().LookUpBlock(o.ctx, deal.Height)
+		o.must(err)
+		if !deal.Time.Equal(block.Time.Time) || len(deal.Approvers) != 2 {
+			t.Errorf("deal %d has the time %s and %d approvers, want %s and 2", i+1, deal.Time, len(deal.Approvers), block.Time)
+		}
+	}
+	if int(reads) != len(heights) || len(heights) == len(record.Deals) {
+		t.Errorf("the record of %d deals in %d blocks takes %d reads of blocks", len(record.Deals), len(heights), reads)
+	}
+}
+
 func TestTheListMarksAFrozenPayeeAndARowThatALongRunHasToo(t *testing.T) {
 	t.Parallel()
 	o := newOffice(t)

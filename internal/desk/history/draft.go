@@ -111,6 +111,7 @@ func (e *Source) addDeals(ctx context.Context, catalog *amounts.Catalog, record,
 		return nil, err
 	}
 
+	var unread []int
 	for i, state := range e.Opened.Deals {
 		deal := Deal{
 			ID: state.ID, Payments: payments[i], Status: state.Status, Transaction: state.Transaction(), Height: state.Height,
@@ -121,11 +122,17 @@ func (e *Source) addDeals(ctx context.Context, catalog *amounts.Catalog, record,
 		case isKnown:
 			deal.Execution = stored.Deals[i].Execution
 		case deal.Height > 0:
-			if deal.Execution, err = e.Opened.Execution(ctx, i); err != nil {
-				return nil, err
-			}
+			unread = append(unread, i)
 		}
 		record.Deals = append(record.Deals, deal)
+	}
+
+	executions, err := e.Opened.Executions(ctx, unread)
+	if err != nil {
+		return nil, err
+	}
+	for i, index := range unread {
+		record.Deals[index].Execution = executions[i]
 	}
 
 	var issuers []chain.Address

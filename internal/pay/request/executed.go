@@ -29,49 +29,82 @@ type Execution struct {
 	Approvers []chain.Signer `json:"approvers,omitempty"`
 }
 
-// Execution asks the nodes about the deal with an index, whose ticket must be used.
-func (o *Opened) Execution(ctx context.Context, index int) (execution Execution, _ error) {
-	nodes, deal, file := o.tracker.engine.Nodes(), o.Deals[index], o.request.files[index]
-	err := o.tracker.timed(ctx, func(ctx context.Context) error {
-		for _, number := range slices.Concat(payer.TicketsOf(file), payer.TicketsOf(o.request.files[0])) {
-			ticket, err := nodes.Ticket(ctx, o.request.Sender(), number, false)
-			if tag := o.request.field().Tag; err == nil && o.request.hasField() && (settlement.Name{Tag: tag}).IsHiddenBy(ticket) {
-				ticket, err = nodes.TicketOfName(ctx, o.request.Sender(), number, tag, false)
-			}
-			if err != nil {
-				return err
-			}
-			if used := ticket.UsedBy; used != nil && used.Id == deal.Transaction() {
-				execution, err = executionOf(ctx, nodes, used)
-				return err
-			}
-		}
-		return errors.New("the nodes disagree on whether a name is used: try again")
+// Executions asks the nodes about the deals with some indices, whose tickets must be used. It returns them in that order.
+//
+// A long run has a hundred deals in a few blocks. So it reads several tickets at once, and each block only once.
+func (o *Opened) Executions(ctx context.Context, indices []int) ([]Execution, error) {
+	uses := make([]*api.UsedBy, len(indices))
+	err := o.tracker.timedEach(ctx, len(indices), func(ctx context.Context, i int) (err error) {
+		uses[i], err = o.readUse(ctx, indices[i])
+		return err
 	})
-	return execution, err
+	if err != nil {
+		return nil, err
+	}
+
+	var heights []uint64
+	for _, used := range uses {
+		if used.Transaction != nil && !slices.Contains(heights, used.Height) {
+			heights = append(heights, used.Height)
+		}
+	}
+	times := make([]time.Time, len(heights))
+	err = o.tracker.timedEach(ctx, len(heights), func(ctx context.Context, i int) (err error) {
+		times[i], err = blockTime(ctx, o.tracker.engine.Nodes(), heights[i])
+		return err
+	})
+	if err != nil {
+		return nil, err
+	}
+
+	executions := make([]Execution, len(uses))
+	for i, used := range uses {
+		if used.Transaction != nil {
+			executions[i] = Execution{Time: times[slices.Index(heights, used.Height)], Approvers: approversOf(used.Transaction)}
+		}
+	}
+	return executions, nil
 }
 
-func executionOf(ctx context.Context, nodes *client.Client, used *api.UsedBy) (execution Execution, _ error) {
-	if used.Transaction == nil {
-		return execution, nil
+// readUse returns what has used the ticket of the deal with an index.
+func (o *Opened) readUse(ctx context.Context, index int) (*api.UsedBy, error) {
+	nodes, deal, file := o.tracker.engine.Nodes(), o.Deals[index], o.request.files[index]
+	for _, number := range slices.Concat(payer.TicketsOf(file), payer.TicketsOf(o.request.files[0])) {
+		ticket, err := nodes.Ticket(ctx, o.request.Sender(), number, false)
+		if tag := o.request.field().Tag; err == nil && o.request.hasField() && (settlement.Name{Tag: tag}).IsHiddenBy(ticket) {
+			ticket, err = nodes.TicketOfName(ctx, o.request.Sender(), number, tag, false)
+		}
+		if err != nil {
+			return nil, err
+		}
+		if used := ticket.UsedBy; used != nil && used.Id == deal.Transaction() {
+			return used, nil
+		}
 	}
-	tx := &used.Transaction.Tx
+	return nil, errors.New("the nodes disagree on whether a name is used: try again")
+}
+
+func approversOf(shown *api.Transaction) (approvers []chain.Signer) {
+	tx := &shown.Tx
 	if tx.Signature != (chain.Signature{}) {
-		execution.Approvers = append(execution.Approvers, chain.Signer{Account: tx.From, Key: tx.From})
+		approvers = append(approvers, chain.Signer{Account: tx.From, Key: tx.From})
 	}
 	for _, a := range tx.ApprovalList() {
-		execution.Approvers = append(execution.Approvers, chain.Signer{Account: a.Account, Key: a.Key})
+		approvers = append(approvers, chain.Signer{Account: a.Account, Key: a.Key})
 	}
+	return approvers
+}
 
-	block, err := nodes.Block(ctx, strconv.FormatUint(used.Height, 10))
-	if client.Code(err) == api.CodePruned {
-		return execution, nil
+// blockTime is zero if the nodes have pruned the block.
+func blockTime(ctx context.Context, nodes *client.Client, height uint64) (time.Time, error) {
+	block, err := nodes.Block(ctx, strconv.FormatUint(height, 10))
+	switch {
+	case client.Code(err) == api.CodePruned:
+		return time.Time{}, nil
+	case err != nil:
+		return time.Time{}, err
 	}
-	if err != nil {
-		return execution, err
-	}
-	execution.Time = block.Time.UTC()
-	return execution, nil
+	return block.Time.UTC(), nil
 }
 
 // Recall gives an [Unknown] deal the status that it had while a node still had the block of its transaction.

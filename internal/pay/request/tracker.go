@@ -7,6 +7,8 @@ import (
 	"sync"
 	"time"
 
+	"golang.org/x/sync/errgroup"
+
 	"github.com/posnet/posnet/internal/pay/amounts"
 	"github.com/posnet/posnet/internal/pay/invoices"
 	"github.com/posnet/posnet/internal/pay/payer"
@@ -17,6 +19,9 @@ import (
 
 // maxCachedDeals bounds the deals that a tracker caches. They take about 10 MiB.
 const maxCachedDeals = 50_000
+
+// stepsAtOnce is how many steps of [Tracker.timedEach] are under way at a time.
+const stepsAtOnce = 8
 
 // Tracker opens requests on the chain of an engine. It is safe for concurrent use.
 type Tracker struct {
@@ -129,6 +134,18 @@ func (t *Tracker) timed(ctx context.Context, step func(context.Context) error) e
 	ctx, cancel := context.WithTimeoutCause(ctx, t.timeout, fmt.Errorf("no answer within %s", t.timeout))
 	defer cancel()
 	return step(ctx)
+}
+
+// timedEach runs a step for each number below count, several at once. The first error ends the others.
+func (t *Tracker) timedEach(ctx context.Context, count int, step func(ctx context.Context, i int) error) error {
+	steps, ctx := errgroup.WithContext(ctx)
+	steps.SetLimit(stepsAtOnce)
+	for i := range count {
+		steps.Go(func() error {
+			return t.timed(ctx, func(ctx context.Context) error { return step(ctx, i) })
+		})
+	}
+	return steps.Wait()
 }
 
 func (t *Tracker) cachedDeal(id chain.Hash) (Deal, bool) {
