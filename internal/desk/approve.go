@@ -10,6 +10,8 @@ import (
 
 	"github.com/posnet/posnet/internal/desk/deskapi"
 	"github.com/posnet/posnet/internal/desk/store"
+	"github.com/posnet/posnet/internal/pay/addressbook"
+	"github.com/posnet/posnet/internal/pay/audience"
 	"github.com/posnet/posnet/internal/pay/request"
 	"github.com/posnet/posnet/node/approval"
 	"github.com/posnet/posnet/node/chain"
@@ -53,11 +55,10 @@ func (d *Desk) AddSignatures(ctx context.Context, id chain.Hash, a Approval) (_ 
 	}
 
 	if added {
-		if err := d.checkInvoices(ctx, e); err != nil {
-			return nil, false, err
-		}
+		e, err = d.addCopy(ctx, e, e.Opened.DescribeChecked)
+	} else {
+		e, err = d.keep(ctx, e, false)
 	}
-	e, err = d.keep(ctx, e, added)
 	return e, added, err
 }
 
@@ -85,14 +86,11 @@ func (d *Desk) merge(ctx context.Context, record store.Record, other *request.Re
 	if err := e.Opened.Merge(other); err != nil {
 		return nil, invalid(err)
 	}
-	added := countApprovals(e.Opened) > before
-	if added {
-		if err := d.checkInvoices(ctx, e); err != nil {
-			return nil, err
-		}
+	if countApprovals(e.Opened) > before {
+		return d.addCopy(ctx, e, e.Opened.DescribeChecked)
 	}
 	restoresName := e.Name == "" && other.Name() != ""
-	return d.keep(ctx, e, isUnreadable || restoresName || added)
+	return d.keep(ctx, e, isUnreadable || restoresName)
 }
 
 // countApprovals counts those of the deals that can still be sent.
@@ -107,13 +105,20 @@ func countApprovals(o *request.Opened) (count int) {
 
 // keep makes the approvals of an entry durable. Even if none is new, their writer may have crashed before its sync.
 func (d *Desk) keep(ctx context.Context, e *Entry, isChanged bool) (*Entry, error) {
-	if !isChanged {
-		if err := d.config.Store.Sync(e.ID); err != nil {
-			return nil, d.storeFailed(err)
-		}
-		return d.stored(e)
+	if isChanged {
+		return d.addCopy(ctx, e, e.Opened.Describe)
 	}
+	if err := d.config.Store.Sync(e.ID); err != nil {
+		return nil, d.storeFailed(err)
+	}
+	return d.stored(e)
+}
 
+// describer is [request.Opened.Describe], or [request.Opened.DescribeChecked].
+type describer func(context.Context, *addressbook.Book, audience.Audience) (*request.Description, error)
+
+// addCopy stores a changed entry, unless describe fails. A new approval needs the describer that refuses paid invoices.
+func (d *Desk) addCopy(ctx context.Context, e *Entry, describe describer) (*Entry, error) {
 	text := e.Opened.Request().Marshal()
 	switch {
 	case len(text) > request.MaxBytes:
@@ -123,7 +128,7 @@ func (d *Desk) keep(ctx context.Context, e *Entry, isChanged bool) (*Entry, erro
 			"the request has been changed %d times, which is the most: reject it, and propose it again", d.limits.copies)
 	}
 
-	note, err := d.noteWithWarnings(ctx, e)
+	note, err := d.noteWithWarnings(ctx, e, describe)
 	if err != nil {
 		return nil, err
 	}

@@ -54,7 +54,7 @@ type office struct {
 	bookReads atomic.Int64
 	copied    uint64 // records that copyRecord has added
 
-	blockReads atomic.Int64 // among those that were asked
+	invoiceReads, blockReads atomic.Int64 // among those that were asked
 }
 
 func newOffice(t testing.TB) *office {
@@ -115,7 +115,10 @@ func as(t testing.TB, token string) context.Context {
 
 func (o *office) serve(node http.Handler, w http.ResponseWriter, r *http.Request) {
 	o.asked.Add(1)
-	if strings.Contains(r.URL.Path, "/blocks/") {
+	switch {
+	case strings.HasSuffix(r.URL.Path, "/invoices/read"):
+		o.invoiceReads.Add(1)
+	case strings.Contains(r.URL.Path, "/blocks/"):
 		o.blockReads.Add(1)
 	}
 

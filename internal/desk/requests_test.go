@@ -79,6 +79,22 @@ func TestTheListAndTheHistoryReadWhatWaitsTogether(t *testing.T) {
 	}
 }
 
+func TestAnApprovalReadsTheInvoicesOnce(t *testing.T) {
+	t.Parallel()
+	o := newOffice(t)
+	run := o.longRun(200)
+
+	o.invoiceReads.Store(0)
+	o.approve(run, o.Alice)
+	if reads := o.invoiceReads.Swap(0); reads != 1 {
+		t.Errorf("an approval on the page reads the invoices %d times", reads)
+	}
+	o.entry(o.Submit(o.ctx, o.signed(run.Opened.Request(), o.Bob).Marshal()))
+	if reads := o.invoiceReads.Load(); reads != 1 {
+		t.Errorf("an approval in a file reads the invoices %d times", reads)
+	}
+}
+
 func TestTheRecordOfARunReadsEachBlockOnce(t *testing.T) {
 	t.Parallel()
 	o := newOffice(t)

@@ -127,10 +127,10 @@ func (d *Desk) Notes(e *Entry) (notes []string) {
 }
 
 // noteWithWarnings returns the note of a copy with new approvals, from which the record takes what they were warned of.
-func (d *Desk) noteWithWarnings(ctx context.Context, e *Entry) (store.CopyNote, error) {
+func (d *Desk) noteWithWarnings(ctx context.Context, e *Entry, describe describer) (store.CopyNote, error) {
 	note := d.sourceOf(e).Note(d.now())
 	book, _ := d.Book()
-	described, err := e.Opened.Describe(ctx, book, audience.Form)
+	described, err := describe(ctx, book, audience.Form)
 	if err != nil {
 		return note, d.Explain(ctx, err)
 	}

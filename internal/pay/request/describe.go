@@ -76,6 +76,40 @@ func (o *Opened) Describe(ctx context.Context, book *addressbook.Book, reader au
 
 // DescribeWith is [Opened.Describe] with a reviewer that serves several requests.
 func (o *Opened) DescribeWith(ctx context.Context, book *addressbook.Book, reviewer *review.Reviewer) (*Description, error) {
+	d, err := o.describeWithoutInvoices(ctx, book, reviewer)
+	if err != nil {
+		return nil, err
+	}
+
+	if !reviewer.IsForList() { // a list reads the invoices of all its requests together
+		d.Findings, _ = o.FindPaidInvoices(ctx) // a failure is a warning, so that the request can still be rejected or cancelled
+	}
+	d.addInvoiceWarnings()
+	return d, nil
+}
+
+// DescribeChecked is [Opened.Describe] and then [Opened.CheckInvoices], with one read of the invoices for both.
+func (o *Opened) DescribeChecked(ctx context.Context, book *addressbook.Book, reader audience.Audience) (*Description, error) {
+	if o.request.IsLoneNameless() {
+		return o.Describe(ctx, book, reader)
+	}
+
+	nodes := o.tracker.engine.Nodes()
+	d, err := o.describeWithoutInvoices(ctx, book, review.NewReviewer(nodes, amounts.NewCatalog(nodes), reader))
+	if err != nil {
+		return nil, err
+	}
+	if d.Findings, err = o.FindPaidInvoices(ctx); err != nil {
+		return nil, err
+	}
+	if err := d.InvoiceRefusal(invoices.Rows, reader); err != nil {
+		return nil, err
+	}
+	d.addInvoiceWarnings()
+	return d, nil
+}
+
+func (o *Opened) describeWithoutInvoices(ctx context.Context, book *addressbook.Book, reviewer *review.Reviewer) (*Description, error) {
 	r, nodes, assets := o.request, o.tracker.engine.Nodes(), reviewer.Catalog()
 	txs := make([]*chain.Tx, len(r.files))
 	for i, file := range r.files {
@@ -104,11 +138,6 @@ func (o *Opened) DescribeWith(ctx context.Context, book *addressbook.Book, revie
 	if err != nil {
 		return nil, o.Classify(err)
 	}
-
-	if !reviewer.IsForList() { // a list reads the invoices of all its requests together
-		d.Findings, _ = o.FindPaidInvoices(ctx) // a failure is a warning, so that the request can still be rejected or cancelled
-	}
-	d.addInvoiceWarnings()
 	return d, nil
 }
 
@@ -127,8 +156,10 @@ func (d *Description) addRows(ctx context.Context, assets *amounts.Catalog, deal
 			}
 			d.Totals[totals[from]].Amount += api.Units(p.Amount)
 
-			part := review.Part{From: p.From, To: p.To, Asset: asset.Name, Amount: api.Units(p.Amount)}
-			part.Text = string(p.Memo)
+			part := review.Part{
+				From: p.From, To: p.To, Asset: asset.Name, Amount: api.Units(p.Amount),
+				Text: string(p.Memo),
+			}
 			if !utf8.Valid(p.Memo) {
 				part.Hex = hex.EncodeToString(p.Memo)
 			}
