@@ -51,7 +51,7 @@ func TestCommonLabelsAreOnEveryObjectAndInNoSelector(t *testing.T) {
 		t.Errorf("the selector is %v, so no release can upgrade", d.Spec.Selector.MatchLabels)
 	}
 
-	pod := metav1.PartialObjectMetadata{TypeMeta: metav1.TypeMeta{Kind: "Pod"}, ObjectMeta: d.Spec.Template.ObjectMeta}
+	pod := metav1.PartialObjectMetadata{Kind: "Pod", ObjectMeta: d.Spec.Template.ObjectMeta}
 	for _, o := range append(documents[metav1.PartialObjectMetadata](t, helmTemplate(t, "posnet", args...)), pod) {
 		if o.Kind != "" && (o.Labels["cost-center"] != "42" || o.Labels["app.kubernetes.io/name"] != "posnet") {
 			t.Errorf("%s %s has the labels %v", o.Kind, o.Name, o.Labels)

@@ -55,7 +55,7 @@ func renderChart(t *testing.T, chart string, args ...string) map[string]*unstruc
 
 func documents[T any](t *testing.T, text []byte) (all []T) {
 	t.Helper()
-	for _, document := range strings.Split("\n"+string(text), "\n---\n") {
+	for document := range strings.SplitSeq("\n"+string(text), "\n---\n") {
 		var one T
 		if err := yaml.Unmarshal([]byte(document), &one); err != nil {
 			t.Fatal(err)

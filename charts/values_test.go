@@ -4,6 +4,7 @@ package charts_test
 
 import (
 	"bytes"
+	"maps"
 	"os"
 	"path/filepath"
 	"strings"
@@ -36,9 +37,7 @@ func values(t *testing.T, over string) any {
 		if err := yaml.Unmarshal([]byte(text), &some); err != nil {
 			t.Fatal(err)
 		}
-		for key, value := range some {
-			all[key] = value
-		}
+		maps.Copy(all, some)
 	}
 	text, err := yaml.Marshal(all)
 	if err != nil {

@@ -66,7 +66,7 @@ func TestANewNetworkHasNoSeriesOfTheOneBefore(t *testing.T) {
 	r := &Reconciler{}
 	before := testutil.CollectAndCount(networkCondition)
 	for _, n := range []struct{ uid, reason string }{{"first", "NoAPI"}, {"second", "Ready"}} {
-		p := &view.Observation{Network: &v1alpha1.PoSNetwork{ObjectMeta: metav1.ObjectMeta{Namespace: name.Namespace, Name: name.Name, UID: types.UID(n.uid)}}}
+		p := &view.Observation{Network: &v1alpha1.PoSNetwork{Namespace: name.Namespace, Name: name.Name, UID: types.UID(n.uid)}}
 		r.updateMetrics(p, &v1alpha1.PoSNetworkStatus{Conditions: []metav1.Condition{{Type: "Ready", Reason: n.reason}}})
 	}
 	if got := testutil.CollectAndCount(networkCondition) - before; got != 1 {
@@ -76,7 +76,7 @@ func TestANewNetworkHasNoSeriesOfTheOneBefore(t *testing.T) {
 
 // Otherwise the alert about a failing export would outlive the export.
 func TestTheSeriesOfAnExportFollowItsStateAndEndWithIt(t *testing.T) {
-	n := &v1alpha1.PoSNetwork{ObjectMeta: metav1.ObjectMeta{Namespace: "removed", Name: "removed"}}
+	n := &v1alpha1.PoSNetwork{Namespace: "removed", Name: "removed"}
 	t.Cleanup(func() { forgetMetrics(types.NamespacedName{Namespace: n.Namespace, Name: n.Name}) })
 	r := &Reconciler{}
 	series := func() int {
@@ -103,7 +103,7 @@ func TestTheSeriesOfAnExportFollowItsStateAndEndWithIt(t *testing.T) {
 }
 
 func TestTheSeriesOfADeskFollowsItsStateAndEndsWithIt(t *testing.T) {
-	n := &v1alpha1.PoSNetwork{ObjectMeta: metav1.ObjectMeta{Namespace: "desk", Name: "desk"}}
+	n := &v1alpha1.PoSNetwork{Namespace: "desk", Name: "desk"}
 	t.Cleanup(func() { forgetMetrics(types.NamespacedName{Namespace: n.Namespace, Name: n.Name}) })
 	r := &Reconciler{}
 	before := testutil.CollectAndCount(networkDesk)
@@ -126,7 +126,7 @@ func TestTheSeriesOfADeskFollowsItsStateAndEndsWithIt(t *testing.T) {
 
 func TestARehearsalHasNoSeries(t *testing.T) {
 	r := &Reconciler{}
-	o := &view.Observation{Network: &v1alpha1.PoSNetwork{ObjectMeta: metav1.ObjectMeta{Namespace: "rehearsal", Name: "web"}}}
+	o := &view.Observation{Network: &v1alpha1.PoSNetwork{Namespace: "rehearsal", Name: "web"}}
 	status := &v1alpha1.PoSNetworkStatus{Conditions: []metav1.Condition{{Type: "Ready", Reason: "Restored"}}}
 	r.updateMetrics(o, status)
 	status.Restore = &v1alpha1.RestoreStatus{Rehearsal: true}
@@ -140,7 +140,7 @@ func TestARehearsalHasNoSeries(t *testing.T) {
 }
 
 func TestEachDeclaredPodHasASeries(t *testing.T) {
-	n := &v1alpha1.PoSNetwork{ObjectMeta: metav1.ObjectMeta{Namespace: "declared", Name: "web"}}
+	n := &v1alpha1.PoSNetwork{Namespace: "declared", Name: "web"}
 	t.Cleanup(func() { forgetMetrics(types.NamespacedName{Namespace: n.Namespace, Name: n.Name}) })
 	r := &Reconciler{}
 	before := testutil.CollectAndCount(networkDeclaredPod)
@@ -162,7 +162,7 @@ func TestEachDeclaredPodHasASeries(t *testing.T) {
 }
 
 func TestTheSeriesOfAChainFaultIsZeroOnlyWhileANodeAnswers(t *testing.T) {
-	n := &v1alpha1.PoSNetwork{ObjectMeta: metav1.ObjectMeta{Namespace: "fault", Name: "web"}}
+	n := &v1alpha1.PoSNetwork{Namespace: "fault", Name: "web"}
 	t.Cleanup(func() { forgetMetrics(types.NamespacedName{Namespace: n.Namespace, Name: n.Name}) })
 	const fault = v1alpha1.ReasonNodesDisagree
 

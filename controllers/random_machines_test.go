@@ -223,7 +223,7 @@ func (s *simulation) removeClaim(ordinal int32) {
 	claim := s.claimOf(ordinal)
 	s.remove(claim)
 	if name := claim.Spec.VolumeName; name != "" {
-		s.remove(&corev1.PersistentVolume{ObjectMeta: metav1.ObjectMeta{Name: name}})
+		s.remove(&corev1.PersistentVolume{Name: name})
 		s.SetMachineReady(ordinal, corev1.ConditionTrue)
 	}
 	s.machines[ordinal] = machine{}

@@ -16,7 +16,7 @@ import (
 
 func createServiceAccount(w *fakecluster.Cluster, name string) {
 	w.T.Helper()
-	w.Must(w.API.Create(w.T.Context(), &corev1.ServiceAccount{ObjectMeta: metav1.ObjectMeta{Name: name, Namespace: fakecluster.Namespace}}))
+	w.Must(w.API.Create(w.T.Context(), &corev1.ServiceAccount{Name: name, Namespace: fakecluster.Namespace}))
 }
 
 // wantServiceAccount checks the account of the nodes, and the one that a companion gets.
@@ -29,7 +29,7 @@ func wantServiceAccount(w *fakecluster.Cluster, r *controllers.Reconciler, want 
 	companion, err := desired.ComponentPod(in, "backup", nil, nil)
 	w.Must(err)
 
-	for _, pod := range append(w.Pods(), corev1.Pod{ObjectMeta: metav1.ObjectMeta{Name: "a companion"}, Spec: companion.Spec}) {
+	for _, pod := range append(w.Pods(), corev1.Pod{Name: "a companion", Spec: companion.Spec}) {
 		if got := pod.Spec.ServiceAccountName; got != want {
 			w.T.Errorf("%s has the ServiceAccount %s, want %s", pod.Name, got, want)
 		}
@@ -79,8 +79,8 @@ func TestPodsMoveToAnotherServiceAccountOnceItExists(t *testing.T) {
 	w.UntilReady(r)
 	before := w.PodIdentities()
 	job := &corev1.Pod{
-		ObjectMeta: metav1.ObjectMeta{Name: "payroll", Namespace: fakecluster.Namespace},
-		Spec:       corev1.PodSpec{ServiceAccountName: fakecluster.Name},
+		Name: "payroll", Namespace: fakecluster.Namespace,
+		Spec: corev1.PodSpec{ServiceAccountName: fakecluster.Name},
 	}
 	w.Must(w.API.Create(t.Context(), job))
 

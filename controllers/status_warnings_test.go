@@ -20,7 +20,7 @@ const allIsWell = "all is well"
 // spaces. Each has had its status since the zero time.
 func statusWith(conditions string) *v1alpha1.PoSNetworkStatus {
 	s := &v1alpha1.PoSNetworkStatus{}
-	for _, text := range strings.Fields("Ready=True/Ready Degraded=False/AsExpected Stalled=False/AsExpected " + conditions) {
+	for text := range strings.FieldsSeq("Ready=True/Ready Degraded=False/AsExpected Stalled=False/AsExpected " + conditions) {
 		kind, rest, _ := strings.Cut(text, "=")
 		status, reason, _ := strings.Cut(rest, "/")
 		apimeta.RemoveStatusCondition(&s.Conditions, kind)

@@ -14,7 +14,6 @@ import (
 	"github.com/spf13/cobra"
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/config"
@@ -98,10 +97,8 @@ func backup(ctx context.Context, api client.Client, network client.ObjectKey, to
 		return "", err
 	}
 	secret := &corev1.Secret{
-		ObjectMeta: metav1.ObjectMeta{
-			Namespace: to, Name: fmt.Sprintf("%s.%s-%.8x", network.Namespace, network.Name, sha256.Sum256(text)),
-			Labels: map[string]string{desired.NetworkLabel: network.Name, v1alpha1.Group + "/namespace": network.Namespace},
-		},
+		Namespace: to, Name: fmt.Sprintf("%s.%s-%.8x", network.Namespace, network.Name, sha256.Sum256(text)),
+		Labels:    map[string]string{desired.NetworkLabel: network.Name, v1alpha1.Group + "/namespace": network.Namespace},
 		Immutable: new(true), Data: map[string][]byte{"backup.json": text},
 	}
 	return secret.Name, client.IgnoreAlreadyExists(api.Create(ctx, secret))

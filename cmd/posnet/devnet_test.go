@@ -225,7 +225,7 @@ func childWith(t *testing.T, parent int, text string) int {
 	}
 	for _, task := range tasks { // a child belongs to the thread that started it
 		children, _ := os.ReadFile(task)
-		for _, child := range strings.Fields(string(children)) {
+		for child := range strings.FieldsSeq(string(children)) {
 			if line, _ := os.ReadFile("/proc/" + child + "/cmdline"); strings.Contains(string(line), text) {
 				pid, err := strconv.Atoi(child)
 				if err != nil {

@@ -87,7 +87,7 @@ type paymentStream struct {
 }
 
 func startStream(n *processNet) *paymentStream {
-	s := &paymentStream{payments: payments{net: n, final: map[chain.Hash]uint64{}}}
+	s := &paymentStream{net: n, final: map[chain.Hash]uint64{}}
 	s.running.Go(func() error {
 		for !s.stopping.Load() {
 			ctx, cancel := context.WithTimeout(n.t.Context(), patience)

@@ -30,7 +30,7 @@ func AccessTo(at *v1alpha1.ArchiveLocation, readOnly bool) ArchiveAccess {
 		claim := &corev1.PersistentVolumeClaimVolumeSource{ClaimName: at.ClaimName, ReadOnly: readOnly}
 		return ArchiveAccess{
 			URL:     strings.TrimSuffix(archiveDir+"/"+strings.Trim(at.URL, "/"), "/"),
-			Volumes: []corev1.Volume{{Name: archiveVolume, VolumeSource: corev1.VolumeSource{PersistentVolumeClaim: claim}}},
+			Volumes: []corev1.Volume{{Name: archiveVolume, PersistentVolumeClaim: claim}},
 			Mounts:  []corev1.VolumeMount{{Name: archiveVolume, MountPath: archiveDir, ReadOnly: readOnly}},
 		}
 	}
@@ -59,7 +59,7 @@ func (a *ArchiveAccess) set(name, value string) {
 
 // setFromSecret takes a variable from the key of the same name.
 func (a *ArchiveAccess) setFromSecret(name, secret string, optional bool) {
-	key := &corev1.SecretKeySelector{LocalObjectReference: corev1.LocalObjectReference{Name: secret}, Key: name}
+	key := &corev1.SecretKeySelector{Name: secret, Key: name}
 	if optional {
 		key.Optional = new(true)
 	}
@@ -68,11 +68,11 @@ func (a *ArchiveAccess) setFromSecret(name, secret string, optional bool) {
 
 func (a *ArchiveAccess) addCA(configMap string) {
 	source := &corev1.ConfigMapVolumeSource{
-		LocalObjectReference: corev1.LocalObjectReference{Name: configMap},
-		Items:                []corev1.KeyToPath{{Key: v1alpha1.CAKey, Path: v1alpha1.CAKey}},
-		DefaultMode:          new(int32(0o444)),
+		Name:        configMap,
+		Items:       []corev1.KeyToPath{{Key: v1alpha1.CAKey, Path: v1alpha1.CAKey}},
+		DefaultMode: new(int32(0o444)),
 	}
-	a.Volumes = append(a.Volumes, corev1.Volume{Name: archiveCAVolume, VolumeSource: corev1.VolumeSource{ConfigMap: source}})
+	a.Volumes = append(a.Volumes, corev1.Volume{Name: archiveCAVolume, ConfigMap: source})
 	a.Mounts = append(a.Mounts, corev1.VolumeMount{Name: archiveCAVolume, MountPath: archiveCADir, ReadOnly: true})
 	a.set("AWS_CA_BUNDLE", archiveCADir+"/"+v1alpha1.CAKey)
 }

@@ -69,8 +69,8 @@ func ComponentPod(
 	meta := ComponentMeta(in.Network, component, "")
 	labels := merged(meta.Labels, added.Labels, Labels(in.Network.Name), map[string]string{componentLabel: component})
 	return corev1.PodTemplateSpec{
-		ObjectMeta: metav1.ObjectMeta{Labels: labels, Annotations: merged(meta.Annotations, added.Annotations)},
-		Spec:       spec,
+		Labels: labels, Annotations: merged(meta.Annotations, added.Annotations),
+		Spec: spec,
 	}, nil
 }
 

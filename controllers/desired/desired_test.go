@@ -18,10 +18,10 @@ import (
 // network reads a spec written as a user writes it.
 func network(t *testing.T, name, spec string) *v1alpha1.PoSNetwork {
 	t.Helper()
-	n := &v1alpha1.PoSNetwork{ObjectMeta: metav1.ObjectMeta{
+	n := &v1alpha1.PoSNetwork{
 		Name: name, Namespace: "default", UID: types.UID("11111111-2222-3333-4444-555555555555"),
 		CreationTimestamp: metav1.Unix(1_700_000_000, 0),
-	}}
+	}
 	if err := yaml.UnmarshalStrict([]byte(spec), &n.Spec); err != nil {
 		t.Fatalf("read the spec of the test: %v", err)
 	}

@@ -112,7 +112,7 @@ func WithOrdinal(text string, ordinal int32) string {
 
 func service(n *v1alpha1.PoSNetwork, name string, spec corev1.ServiceSpec) *corev1.Service {
 	spec.Selector = SelectorLabels(n.Name)
-	return &corev1.Service{TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "Service"}, ObjectMeta: ownedMeta(n, name), Spec: spec}
+	return &corev1.Service{APIVersion: "v1", Kind: "Service", ObjectMeta: ownedMeta(n, name), Spec: spec}
 }
 
 func port(name string, protocol corev1.Protocol, number int32) corev1.ServicePort {
@@ -132,16 +132,16 @@ func apiIngress(in Input, want *v1alpha1.IngressSpec) *networkingv1.Ingress {
 func Ingress(meta metav1.ObjectMeta, portName string, want *v1alpha1.IngressSpec) *networkingv1.Ingress {
 	meta.Annotations = merged(meta.Annotations, want.Annotations)
 	out := &networkingv1.Ingress{
-		TypeMeta:   metav1.TypeMeta{APIVersion: "networking.k8s.io/v1", Kind: "Ingress"},
+		APIVersion: "networking.k8s.io/v1", Kind: "Ingress",
 		ObjectMeta: meta,
 		Spec: networkingv1.IngressSpec{Rules: []networkingv1.IngressRule{{
 			Host: want.Host,
-			IngressRuleValue: networkingv1.IngressRuleValue{HTTP: &networkingv1.HTTPIngressRuleValue{Paths: []networkingv1.HTTPIngressPath{{
+			HTTP: &networkingv1.HTTPIngressRuleValue{Paths: []networkingv1.HTTPIngressPath{{
 				Path: "/", PathType: new(networkingv1.PathTypePrefix),
 				Backend: networkingv1.IngressBackend{Service: &networkingv1.IngressServiceBackend{
 					Name: meta.Name, Port: networkingv1.ServiceBackendPort{Name: portName},
 				}},
-			}}}},
+			}}},
 		}}},
 	}
 	if want.ClassName != "" {
@@ -162,7 +162,7 @@ func DisruptionBudget(in Input) *policyv1.PodDisruptionBudget {
 		maxUnavailable, unhealthy = 0, policyv1.IfHealthyBudget
 	}
 	return &policyv1.PodDisruptionBudget{
-		TypeMeta:   metav1.TypeMeta{APIVersion: "policy/v1", Kind: "PodDisruptionBudget"},
+		APIVersion: "policy/v1", Kind: "PodDisruptionBudget",
 		ObjectMeta: ownedMeta(n, n.Name),
 		Spec: policyv1.PodDisruptionBudgetSpec{
 			MaxUnavailable:             new(intstr.FromInt32(maxUnavailable)),

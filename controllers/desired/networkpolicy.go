@@ -23,7 +23,7 @@ const (
 func networkPolicy(in Input) *networkingv1.NetworkPolicy {
 	n := in.Network
 	policy := &networkingv1.NetworkPolicy{
-		TypeMeta:   metav1.TypeMeta{APIVersion: "networking.k8s.io/v1", Kind: "NetworkPolicy"},
+		APIVersion: "networking.k8s.io/v1", Kind: "NetworkPolicy",
 		ObjectMeta: ownedMeta(n, n.Name),
 		Spec: networkingv1.NetworkPolicySpec{
 			PodSelector: *podSelector(n.Name),

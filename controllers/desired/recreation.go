@@ -5,7 +5,6 @@ import (
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/posnet/posnet/api/v1alpha1"
@@ -37,7 +36,7 @@ func Carry(set *appsv1.StatefulSet) Carried {
 // ConfigMap stores what is carried.
 func (c Carried) ConfigMap(n *v1alpha1.PoSNetwork) *corev1.ConfigMap {
 	return &corev1.ConfigMap{
-		TypeMeta:   metav1.TypeMeta{APIVersion: "v1", Kind: "ConfigMap"},
+		APIVersion: "v1", Kind: "ConfigMap",
 		ObjectMeta: ownedMeta(n, CarriedName(n.Name)),
 		Data:       map[string]string{carriedKey: encode(json.Marshal, c)},
 	}
@@ -53,9 +52,7 @@ func CarriedIn(stored *corev1.ConfigMap) (c Carried, ok bool) {
 // rollout is decided on it.
 func (c Carried) StandIn(n *v1alpha1.PoSNetwork, template *corev1.PodTemplateSpec) *appsv1.StatefulSet {
 	return &appsv1.StatefulSet{
-		ObjectMeta: metav1.ObjectMeta{
-			Name: n.Name, Namespace: n.Namespace, UID: c.UID, Generation: 1, Labels: c.Labels, Annotations: c.Annotations,
-		},
+		Name: n.Name, Namespace: n.Namespace, UID: c.UID, Generation: 1, Labels: c.Labels, Annotations: c.Annotations,
 		Spec: appsv1.StatefulSetSpec{
 			Replicas:       &c.Replicas,
 			Template:       *template,

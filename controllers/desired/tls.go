@@ -4,7 +4,6 @@ import (
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/posnet/posnet/api/v1alpha1"
 )
@@ -39,7 +38,7 @@ func ServedCertificate(n *v1alpha1.PoSNetwork, chain, key, authorities []byte) *
 		data[v1alpha1.CAKey] = authorities
 	}
 	return &corev1.Secret{
-		TypeMeta:   metav1.TypeMeta{APIVersion: "v1", Kind: "Secret"},
+		APIVersion: "v1", Kind: "Secret",
 		ObjectMeta: ownedMeta(n, ServedCertificateName(n.Name)),
 		Data:       data,
 	}

@@ -79,9 +79,9 @@ func onCluster(t *testing.T) *cluster {
 		}
 	}
 	installCRD.Do(func() { c.install() })
-	namespace := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{
+	namespace := &corev1.Namespace{
 		GenerateName: "posnet-test-", Labels: map[string]string{"pod-security.kubernetes.io/enforce": "restricted"},
-	}}
+	}
 	c.must(api.Create(t.Context(), namespace))
 	c.namespace = namespace.Name
 	t.Cleanup(func() { _ = api.Delete(context.Background(), namespace) })
@@ -126,7 +126,7 @@ func (c *cluster) manifests(path string) (list []*unstructured.Unstructured) {
 	c.t.Helper()
 	text, err := os.ReadFile(filepath.FromSlash(path))
 	c.must(err)
-	for _, document := range bytes.Split(text, []byte("\n---\n")) {
+	for document := range bytes.SplitSeq(text, []byte("\n---\n")) {
 		u := &unstructured.Unstructured{}
 		c.must(yaml.Unmarshal(document, &u.Object))
 		if len(u.Object) > 0 {
@@ -468,7 +468,7 @@ func TestClusterRolesAreEnough(t *testing.T) {
 			continue
 		}
 		// As a Role in the test's namespace, so that parallel runs do not share it.
-		role := &rbacv1.Role{ObjectMeta: metav1.ObjectMeta{Name: "operator", Namespace: c.namespace}}
+		role := &rbacv1.Role{Name: "operator", Namespace: c.namespace}
 		text, err := u.MarshalJSON()
 		c.must(err)
 		var rules rbacv1.ClusterRole
@@ -477,9 +477,9 @@ func TestClusterRolesAreEnough(t *testing.T) {
 		c.must(c.api.Create(t.Context(), role))
 	}
 	c.must(c.api.Create(t.Context(), &rbacv1.RoleBinding{
-		ObjectMeta: metav1.ObjectMeta{Name: "operator", Namespace: c.namespace},
-		RoleRef:    rbacv1.RoleRef{APIGroup: rbacv1.GroupName, Kind: "Role", Name: "operator"},
-		Subjects:   []rbacv1.Subject{{Kind: rbacv1.ServiceAccountKind, Name: "operator", Namespace: c.namespace}},
+		Name: "operator", Namespace: c.namespace,
+		RoleRef:  rbacv1.RoleRef{APIGroup: rbacv1.GroupName, Kind: "Role", Name: "operator"},
+		Subjects: []rbacv1.Subject{{Kind: rbacv1.ServiceAccountKind, Name: "operator", Namespace: c.namespace}},
 	}))
 	limited := rest.CopyConfig(c.config)
 	limited.Impersonate = rest.ImpersonationConfig{UserName: "system:serviceaccount:" + c.namespace + ":operator"}
@@ -540,7 +540,7 @@ func TestClusterManagerReactsToChanges(t *testing.T) {
 	c.must(c.declare("demo", `{`+nowhere+`}`))
 	set := &appsv1.StatefulSet{}
 	c.eventually("a StatefulSet is made", func() error { return c.api.Get(t.Context(), c.key("demo"), set) })
-	c.must(c.api.Delete(t.Context(), &corev1.Service{ObjectMeta: metav1.ObjectMeta{Name: "demo-p2p", Namespace: c.namespace}}))
+	c.must(c.api.Delete(t.Context(), &corev1.Service{Name: "demo-p2p", Namespace: c.namespace}))
 	c.eventually("a deleted Service comes back", func() error { return c.api.Get(t.Context(), c.key("demo-p2p"), &corev1.Service{}) })
 	c.must(c.declare("demo", `{validators: {replicas: 5}, `+nowhere+`}`))
 	c.eventually("a change of replicas arrives", func() error {

@@ -28,7 +28,7 @@ func TestARefusedEvictionIsNotRepeated(t *testing.T) {
 	manager.EvictOnce(config)
 	policies := policyclient.NewForConfigOrDie(config)
 
-	err := policies.Evictions("shop").Evict(t.Context(), &policyv1.Eviction{ObjectMeta: metav1.ObjectMeta{Name: "web-0", Namespace: "shop"}})
+	err := policies.Evictions("shop").Evict(t.Context(), &policyv1.Eviction{Name: "web-0", Namespace: "shop"})
 	if !apierrors.IsTooManyRequests(err) || requests.Load() != 1 {
 		t.Errorf("got %v after %d requests, want the refusal after one", err, requests.Load())
 	}

@@ -12,7 +12,6 @@ import (
 
 	"github.com/go-logr/logr"
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/managedfields"
@@ -118,7 +117,7 @@ func TestNetworksAreReconciledConcurrently(t *testing.T) {
 	r := operator(api)
 	var workers sync.WaitGroup
 	for i := range 4 {
-		n := &v1alpha1.PoSNetwork{ObjectMeta: metav1.ObjectMeta{Namespace: "default", Name: fmt.Sprintf("net-%d", i), UID: types.UID(fmt.Sprint(i))}}
+		n := &v1alpha1.PoSNetwork{Namespace: "default", Name: fmt.Sprintf("net-%d", i), UID: types.UID(fmt.Sprint(i))}
 		if err := api.Create(t.Context(), n); err != nil {
 			t.Fatal(err)
 		}

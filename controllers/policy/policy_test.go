@@ -131,8 +131,8 @@ func TestScale(t *testing.T) {
 			voting := slices.Clone(c.stakes)
 			clear(voting[len(voting)-c.away:])
 			d := policy.Scale(policy.ScaleFacts{
-				StakeFacts: policy.StakeFacts{Pods: c.stakes, Total: c.total, ExternalOnline: c.elsewhere},
-				Current:    c.current, Wanted: c.wanted, Voting: voting,
+				Pods: c.stakes, Total: c.total, ExternalOnline: c.elsewhere,
+				Current: c.current, Wanted: c.wanted, Voting: voting,
 			})
 			if d.Replicas != c.replicas || (d.Reason != "") != c.refused {
 				t.Errorf("decided %+v; want %d replicas, refused %t", d, c.replicas, c.refused)

@@ -66,12 +66,12 @@ func (e *env) startPlatform(t *testing.T, namespace string) *platform {
 	rule := func(operations []registration.OperationType, resources ...string) registration.RuleWithOperations {
 		return registration.RuleWithOperations{
 			Operations: operations,
-			Rule:       registration.Rule{APIGroups: []string{"*"}, APIVersions: []string{"v1"}, Resources: resources},
+			APIGroups:  []string{"*"}, APIVersions: []string{"v1"}, Resources: resources,
 		}
 	}
 	writes := []registration.OperationType{registration.Create, registration.Update}
 	config := &registration.MutatingWebhookConfiguration{
-		ObjectMeta: metav1.ObjectMeta{Name: namespace},
+		Name: namespace,
 		Webhooks: []registration.MutatingWebhook{{
 			Name:                    "platform.example.com",
 			AdmissionReviewVersions: []string{"v1"},
@@ -91,7 +91,7 @@ func (e *env) startPlatform(t *testing.T, namespace string) *platform {
 	t.Cleanup(func() { must(t, e.api.Delete(context.Background(), config)) })
 
 	eventually(t, "the API server calls the webhook", func(ctx context.Context) error {
-		probe := &networkingv1.Ingress{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "probe"}}
+		probe := &networkingv1.Ingress{Namespace: namespace, Name: "probe"}
 		err := e.api.Create(ctx, probe, client.DryRunAll)
 		if err != nil && strings.Contains(err.Error(), errNoIngress.Error()) {
 			return nil

@@ -149,8 +149,10 @@ func evictedAgain(n *network) {
 	n.ready()
 	small := corev1.ResourceList{corev1.ResourceEphemeralStorage: resource.MustParse("16Ki")}
 	limit := &corev1.LimitRange{
-		ObjectMeta: metav1.ObjectMeta{Name: "team", Namespace: n.namespace},
-		Spec:       corev1.LimitRangeSpec{Limits: []corev1.LimitRangeItem{{Type: corev1.LimitTypeContainer, Default: small, DefaultRequest: small}}},
+		Name: "team", Namespace: n.namespace,
+		Spec: corev1.LimitRangeSpec{Limits: []corev1.LimitRangeItem{
+			{Type: corev1.LimitTypeContainer, Default: small, DefaultRequest: small},
+		}},
 	}
 	must(n.t, n.api.Create(n.t.Context(), limit))
 	pod, err := n.getPod(n.t.Context(), 3)
@@ -253,7 +255,7 @@ func (n *network) rolledTo(value string) {
 // evict asks once for the eviction of a pod.
 func (n *network) evict(ctx context.Context, p *corev1.Pod) error {
 	return n.api.SubResource("eviction").Create(ctx, p, &policyv1.Eviction{
-		ObjectMeta:    metav1.ObjectMeta{Name: p.Name, Namespace: p.Namespace},
+		Name: p.Name, Namespace: p.Namespace,
 		DeleteOptions: &metav1.DeleteOptions{Preconditions: &metav1.Preconditions{UID: &p.UID}},
 	})
 }
@@ -315,7 +317,7 @@ func twoOperators(n *network) {
 		if err != nil {
 			n.t.Error(err)
 		}
-		_ = n.api.Delete(context.Background(), &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: second}})
+		_ = n.api.Delete(context.Background(), &corev1.Namespace{Name: second})
 	})
 	n.annotate("two")
 	n.rolledTo("two")
@@ -328,7 +330,7 @@ func orphaned(n *network) {
 	o, pods := n.get(), n.pods()
 	must(n.t, n.api.Delete(ctx, o, client.PropagationPolicy(metav1.DeletePropagationOrphan)))
 	n.gone(&v1alpha1.PoSNetwork{}, n.name)
-	again := &v1alpha1.PoSNetwork{ObjectMeta: metav1.ObjectMeta{Name: n.name, Namespace: n.namespace}, Spec: o.Spec}
+	again := &v1alpha1.PoSNetwork{Name: n.name, Namespace: n.namespace, Spec: o.Spec}
 	must(n.t, n.api.Create(ctx, again))
 	n.ready()
 	if now := n.get().Status.GenesisHash; now != o.Status.GenesisHash {

@@ -20,7 +20,6 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/wait"
@@ -222,9 +221,9 @@ var must = require.NoError
 // namespace makes a namespace that goes when the test ends.
 func (e *env) namespace(t *testing.T) string {
 	t.Helper()
-	n := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{
+	n := &corev1.Namespace{
 		GenerateName: "e2e-", Labels: map[string]string{"pod-security.kubernetes.io/enforce": "restricted"},
-	}}
+	}
 	must(t, e.api.Create(t.Context(), n))
 	t.Cleanup(func() {
 		if t.Failed() {
@@ -282,7 +281,7 @@ func (e *env) proxied(t *testing.T, namespace, pod string, port int) string {
 func (e *env) scaleOperator(t *testing.T, replicas int32) {
 	t.Helper()
 	key := client.ObjectKey{Namespace: system, Name: operator}
-	d := &appsv1.Deployment{ObjectMeta: metav1.ObjectMeta{Namespace: key.Namespace, Name: key.Name}}
+	d := &appsv1.Deployment{Namespace: key.Namespace, Name: key.Name}
 	scale := func(ctx context.Context, to int32) error {
 		return e.api.Patch(ctx, d, client.RawPatch(types.MergePatchType, fmt.Appendf(nil, `{"spec":{"replicas":%d}}`, to)))
 	}

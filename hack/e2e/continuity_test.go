@@ -19,7 +19,7 @@ func TestAnEmptyVolumeStartsNoSecondChain(t *testing.T) {
 	onlyInFull(t)
 	parallel(t)
 	e := cluster(t)
-	secret := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Name: "keys", Namespace: e.namespace(t)}, Data: map[string][]byte{}}
+	secret := &corev1.Secret{Name: "keys", Namespace: e.namespace(t), Data: map[string][]byte{}}
 	for _, role := range []string{"account", "consensus", "vrf", "node"} {
 		key, err := keys.Generate(nil)
 		must(t, err)
@@ -57,7 +57,7 @@ func TestANetworkContinuesInAnotherNamespace(t *testing.T) {
 	moved.namespace += "-moved"
 	moved.urls = map[int]string{}
 	t.Cleanup(func() {
-		_ = e.api.Delete(context.Background(), &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: moved.namespace}})
+		_ = e.api.Delete(context.Background(), &corev1.Namespace{Name: moved.namespace})
 	})
 	moved.typed(dir, scripts(t, "backup.md", "## Restore a namespace")[0])
 	moved.becomesStable()

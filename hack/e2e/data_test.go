@@ -190,7 +190,7 @@ func (n *network) deleteNamespaceAndKeepVolume() {
 // deleteNamespace waits until the namespace is gone.
 func (n *network) deleteNamespace() {
 	n.t.Helper()
-	namespace := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: n.namespace}}
+	namespace := &corev1.Namespace{Name: n.namespace}
 	must(n.t, client.IgnoreNotFound(n.api.Delete(n.t.Context(), namespace)))
 	eventually(n.t, "the namespace is gone", func(ctx context.Context) error {
 		err := n.api.Get(ctx, client.ObjectKeyFromObject(namespace), &corev1.Namespace{})
@@ -230,7 +230,7 @@ func TestBroughtKeysAreUsedAndOtherDataIsDeleted(t *testing.T) {
 	parallel(t)
 	e := cluster(t)
 	namespace := e.namespace(t)
-	secret := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Name: "my-keys", Namespace: namespace}, Data: map[string][]byte{}}
+	secret := &corev1.Secret{Name: "my-keys", Namespace: namespace, Data: map[string][]byte{}}
 	public := map[string]string{}
 	for _, name := range []string{"account", "consensus", "vrf", "node"} {
 		file := filepath.Join(t.TempDir(), name+".pem")

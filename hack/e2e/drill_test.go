@@ -200,7 +200,7 @@ func (d *companyDrill) rehearse(changes string) {
 		if t.Failed() {
 			describeNamespace(t, copied.namespace)
 		}
-		_ = c.api.Delete(context.Background(), &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: copied.namespace}})
+		_ = c.api.Delete(context.Background(), &corev1.Namespace{Name: copied.namespace})
 	})
 
 	steps := d.manual("## Rehearse")

@@ -264,7 +264,7 @@ func (e *env) smallVolume(t *testing.T, namespace, network string, ordinal int) 
 	nodes := &corev1.NodeList{}
 	must(t, e.api.List(t.Context(), nodes))
 	volume := &corev1.PersistentVolume{
-		ObjectMeta: metav1.ObjectMeta{GenerateName: "e2e-small-"},
+		GenerateName: "e2e-small-",
 		Spec: corev1.PersistentVolumeSpec{
 			Capacity:         corev1.ResourceList{corev1.ResourceStorage: resource.MustParse("1Gi")},
 			AccessModes:      []corev1.PersistentVolumeAccessMode{corev1.ReadWriteOncePod},

@@ -37,7 +37,7 @@ func TestKeysAreSavedAndALostValidatorIsReplaced(t *testing.T) {
 		_ = e.api.Patch(context.Background(), volume, client.RawPatch(types.MergePatchType, reclaim))
 	})
 
-	claim := &corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{Namespace: n.namespace, Name: "data-" + n.pod(last)}}
+	claim := &corev1.PersistentVolumeClaim{Namespace: n.namespace, Name: "data-" + n.pod(last)}
 	must(t, e.api.Delete(t.Context(), claim))
 	n.reports(v1alpha1.ConditionDegraded, v1alpha1.ReasonKeysAtRisk)
 	save := scripts(t, "troubleshooting.md", "### KeysAtRisk")[0]
@@ -81,8 +81,8 @@ func (n *network) volumeOf(ordinal int) *corev1.PersistentVolume {
 func (n *network) moveToMissingMachine(volume *corev1.PersistentVolume) {
 	n.t.Helper()
 	moved := &corev1.PersistentVolume{
-		ObjectMeta: metav1.ObjectMeta{Name: volume.Name, Annotations: volume.Annotations},
-		Spec:       *volume.Spec.DeepCopy(),
+		Name: volume.Name, Annotations: volume.Annotations,
+		Spec: *volume.Spec.DeepCopy(),
 	}
 	moved.Spec.PersistentVolumeReclaimPolicy = corev1.PersistentVolumeReclaimDelete
 	moved.Spec.NodeAffinity.Required.NodeSelectorTerms[0].MatchExpressions[0].Values = []string{"missing-machine"}

@@ -123,7 +123,7 @@ func panelsFilled(n *network, p *prometheus) {
 // backUpToClaim gives the network a backup, without which its panels are empty.
 func (n *network) backUpToClaim() (end func()) {
 	claim := &corev1.PersistentVolumeClaim{
-		ObjectMeta: metav1.ObjectMeta{Namespace: n.namespace, Name: "books"},
+		Namespace: n.namespace, Name: "books",
 		Spec: corev1.PersistentVolumeClaimSpec{
 			AccessModes: []corev1.PersistentVolumeAccessMode{corev1.ReadWriteOnce},
 			Resources: corev1.VolumeResourceRequirements{
@@ -134,7 +134,7 @@ func (n *network) backUpToClaim() (end func()) {
 	must(n.t, n.api.Create(n.t.Context(), claim))
 
 	n.edit(func(o *v1alpha1.PoSNetwork) {
-		o.Spec.Backup = &v1alpha1.BackupSpec{ArchiveLocation: v1alpha1.ArchiveLocation{ClaimName: claim.Name}}
+		o.Spec.Backup = &v1alpha1.BackupSpec{ClaimName: claim.Name}
 	})
 	n.condition(v1alpha1.ConditionBackedUp, metav1.ConditionTrue)
 	return func() { n.edit(func(o *v1alpha1.PoSNetwork) { o.Spec.Backup = nil }) }

@@ -96,7 +96,7 @@ func TestRenderedManifestsPassADryRun(t *testing.T) {
 	e := cluster(t)
 	// The namespaces that the values name.
 	for _, name := range []string{"team-a", "team-b"} {
-		o := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: name}}
+		o := &corev1.Namespace{Name: name}
 		must(t, client.IgnoreAlreadyExists(e.api.Create(t.Context(), o)))
 		t.Cleanup(func() { _ = e.api.Delete(context.Background(), o) })
 	}
@@ -136,9 +136,9 @@ func TestWhoAdministersANamespaceInstallsTheOperatorThere(t *testing.T) {
 	namespace := e.namespace(t)
 	owner := "owner-of-" + namespace
 	must(t, e.api.Create(t.Context(), &rbacv1.RoleBinding{
-		ObjectMeta: metav1.ObjectMeta{Name: "owner", Namespace: namespace},
-		RoleRef:    rbacv1.RoleRef{APIGroup: rbacv1.GroupName, Kind: "ClusterRole", Name: "admin"},
-		Subjects:   []rbacv1.Subject{{APIGroup: rbacv1.GroupName, Kind: rbacv1.UserKind, Name: owner}},
+		Name: "owner", Namespace: namespace,
+		RoleRef:  rbacv1.RoleRef{APIGroup: rbacv1.GroupName, Kind: "ClusterRole", Name: "admin"},
+		Subjects: []rbacv1.Subject{{APIGroup: rbacv1.GroupName, Kind: rbacv1.UserKind, Name: owner}},
 	}))
 	as := []string{"--kubeconfig", os.Getenv("POSNET_TEST_KUBECONFIG"), "--namespace", namespace, "--kube-as-user", owner}
 	eventually(t, "the rights of the owner take effect", func(context.Context) error {

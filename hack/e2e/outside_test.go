@@ -27,7 +27,6 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/controller/controllerutil"
 
 	"github.com/posnet/posnet/hack/testing/pgtest"
@@ -62,7 +61,7 @@ func selfSignedFor(t *testing.T, address netip.Addr) *tls.Config {
 // putSecret creates a Secret, or replaces its data.
 func (n *network) putSecret(name string, data map[string][]byte) {
 	n.t.Helper()
-	secret := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: n.namespace, Name: name}}
+	secret := &corev1.Secret{Namespace: n.namespace, Name: name}
 	_, err := controllerutil.CreateOrUpdate(n.t.Context(), n.api, secret, func() error {
 		secret.Data = data
 		return nil

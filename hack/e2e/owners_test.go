@@ -144,7 +144,7 @@ func TestAnyOneOfFourEqualOwnersMayVanish(t *testing.T) {
 	uids := acme.uids(0)
 	signal(uids, syscall.SIGSTOP)
 	t.Cleanup(func() { signal(uids, syscall.SIGKILL) })
-	must(t, e.api.Delete(t.Context(), &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: acme.namespace}}))
+	must(t, e.api.Delete(t.Context(), &corev1.Namespace{Name: acme.namespace}))
 	umbrella.TimeTransfers("acme is deleted")
 	globex.hasOwners("acme 0/1", "globex 1/1", "initech 1/1", "umbrella 1/1")
 	globex.ready()

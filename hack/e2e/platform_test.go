@@ -88,7 +88,7 @@ func addCompanions(n *v1alpha1.PoSNetwork) {
 		Resources: &v1alpha1.CompanionResources{Requests: map[string]resource.Quantity{"cpu": resource.MustParse(podCPU)}},
 	}
 	account := v1alpha1.AccountAddress(chain.Address(companyAccount.Public()).String())
-	n.Spec.Backup = &v1alpha1.BackupSpec{ArchiveLocation: v1alpha1.ArchiveLocation{ClaimName: archiveClaim}}
+	n.Spec.Backup = &v1alpha1.BackupSpec{ClaimName: archiveClaim}
 	n.Spec.Backup.PodTemplate, n.Spec.Backup.Unencrypted = small, true
 	n.Spec.Desks = []v1alpha1.DeskSpec{{Name: "finance", Accounts: []v1alpha1.AccountAddress{account}, PodTemplate: small}}
 }
@@ -96,7 +96,7 @@ func addCompanions(n *v1alpha1.PoSNetwork) {
 func (e *env) createArchiveClaim(t *testing.T, namespace string) {
 	t.Helper()
 	must(t, e.api.Create(t.Context(), &corev1.PersistentVolumeClaim{
-		ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: archiveClaim},
+		Namespace: namespace, Name: archiveClaim,
 		Spec: corev1.PersistentVolumeClaimSpec{
 			AccessModes: []corev1.PersistentVolumeAccessMode{corev1.ReadWriteOnce},
 			Resources:   corev1.VolumeResourceRequirements{Requests: corev1.ResourceList{corev1.ResourceStorage: resource.MustParse("1Gi")}},

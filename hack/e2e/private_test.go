@@ -60,7 +60,7 @@ func (h *host) createToken() {
 
 	h.token = strings.Repeat("acme", 8)
 	must(h.t, h.api.Create(h.t.Context(), &corev1.Secret{
-		ObjectMeta: metav1.ObjectMeta{Namespace: h.namespace, Name: h.name + "-api-token"},
+		Namespace: h.namespace, Name: h.name + "-api-token",
 		StringData: map[string]string{"token": h.token + " shop\n"},
 	}))
 }

@@ -21,7 +21,6 @@ import (
 	"time"
 
 	networkingv1 "k8s.io/api/networking/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/intstr"
 	"k8s.io/client-go/rest"
 	"sigs.k8s.io/yaml"
@@ -101,7 +100,7 @@ func (e *env) openMetrics(t *testing.T, namespace string) {
 	t.Helper()
 	port := networkingv1.NetworkPolicyPort{Port: new(intstr.FromInt32(desired.PrivatePort))}
 	must(t, e.api.Create(t.Context(), &networkingv1.NetworkPolicy{
-		ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "outside-metrics"},
+		Namespace: namespace, Name: "outside-metrics",
 		Spec: networkingv1.NetworkPolicySpec{
 			Ingress: []networkingv1.NetworkPolicyIngressRule{{Ports: []networkingv1.NetworkPolicyPort{port}}},
 		},

@@ -119,7 +119,7 @@ func (n *network) deletePod(ordinal int) {
 func (n *network) resetPod(ordinal int) {
 	n.t.Helper()
 	lost := n.addressOf(ordinal).String()
-	claim := &corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{Namespace: n.namespace, Name: "data-" + n.pod(ordinal)}}
+	claim := &corev1.PersistentVolumeClaim{Namespace: n.namespace, Name: "data-" + n.pod(ordinal)}
 	must(n.t, n.api.Delete(n.t.Context(), claim))
 	n.deletePod(ordinal)
 

@@ -15,7 +15,6 @@ import (
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 )
 
@@ -95,7 +94,7 @@ func (n *network) nodePort(target string, spec corev1.ServiceSpec) string {
 	n.t.Helper()
 	host := n.nodeIP(n.t)
 	spec.Type = corev1.ServiceTypeNodePort
-	service := &corev1.Service{ObjectMeta: metav1.ObjectMeta{Namespace: n.namespace, Name: "outside-" + target}, Spec: spec}
+	service := &corev1.Service{Namespace: n.namespace, Name: "outside-" + target, Spec: spec}
 	address := func() string { return net.JoinHostPort(host, fmt.Sprint(service.Spec.Ports[0].NodePort)) }
 
 	err := n.api.Get(n.t.Context(), n.key(service.Name), service)

@@ -36,7 +36,7 @@ func TestTwoOfThreeOwnersRecoverTheChain(t *testing.T) {
 
 	invoices := acme.payInvoices(payer)
 	invoices.awaitMore(10)
-	must(t, e.api.Delete(t.Context(), &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: initech.namespace}}))
+	must(t, e.api.Delete(t.Context(), &corev1.Namespace{Name: initech.namespace}))
 	initech.gone(&corev1.PersistentVolumeClaim{}, "data-"+initech.pod(0))
 
 	// The status leads to the plan, and the books can be read.

@@ -103,7 +103,7 @@ func TestADeletedNetworkComesBackByTheReleasedRunbook(t *testing.T) {
 
 	d.stopWriter(lost)
 	payers.awaitMore(9)
-	must(t, e.api.Delete(t.Context(), &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: lost.namespace}}))
+	must(t, e.api.Delete(t.Context(), &corev1.Namespace{Name: lost.namespace}))
 	for ordinal := range 2 {
 		lost.gone(&corev1.PersistentVolumeClaim{}, "data-"+lost.pod(ordinal))
 	}

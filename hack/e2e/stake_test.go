@@ -36,7 +36,7 @@ func TestTheChainHasTheDeclaredStake(t *testing.T) {
 	n.validate(7, declared)
 
 	lost := n.addressOf(6)
-	must(t, n.api.Delete(t.Context(), &corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{Namespace: n.namespace, Name: "data-" + n.pod(6)}}))
+	must(t, n.api.Delete(t.Context(), &corev1.PersistentVolumeClaim{Namespace: n.namespace, Name: "data-" + n.pod(6)}))
 	pod, err := n.getPod(t.Context(), 6)
 	must(t, err)
 	must(t, n.api.Delete(t.Context(), pod))

@@ -8,7 +8,6 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/posnet/posnet/api/v1alpha1"
@@ -22,7 +21,7 @@ func TestKeysOnTheUsersClaimsSurviveTheirDeletion(t *testing.T) {
 	namespace, s := e.namespace(t), sample(t, "demo.yaml")
 	for ordinal := range last + 1 {
 		must(t, e.api.Create(t.Context(), &corev1.PersistentVolumeClaim{
-			ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: fmt.Sprintf("data-%s-%d", s.Name, ordinal)},
+			Namespace: namespace, Name: fmt.Sprintf("data-%s-%d", s.Name, ordinal),
 			Spec: corev1.PersistentVolumeClaimSpec{
 				AccessModes: []corev1.PersistentVolumeAccessMode{corev1.ReadWriteOnce},
 				Resources: corev1.VolumeResourceRequirements{

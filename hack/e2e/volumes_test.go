@@ -30,8 +30,8 @@ func TestVolumesGrow(t *testing.T) {
 	must(t, e.api.Get(t.Context(), client.ObjectKey{Name: "local"}, local))
 	no := false
 	fixed := &storagev1.StorageClass{
-		ObjectMeta:  metav1.ObjectMeta{GenerateName: "e2e-fixed-"},
-		Provisioner: local.Provisioner, VolumeBindingMode: local.VolumeBindingMode, AllowVolumeExpansion: &no,
+		GenerateName: "e2e-fixed-",
+		Provisioner:  local.Provisioner, VolumeBindingMode: local.VolumeBindingMode, AllowVolumeExpansion: &no,
 	}
 	must(t, e.api.Create(t.Context(), fixed))
 	t.Cleanup(func() { _ = e.api.Delete(context.Background(), fixed) })
@@ -76,8 +76,8 @@ func TestAResetPodMovesToAnotherClass(t *testing.T) {
 	local := &storagev1.StorageClass{}
 	must(t, e.api.Get(t.Context(), client.ObjectKey{Name: "local"}, local))
 	other := &storagev1.StorageClass{
-		ObjectMeta:  metav1.ObjectMeta{GenerateName: "e2e-other-"},
-		Provisioner: local.Provisioner, VolumeBindingMode: local.VolumeBindingMode,
+		GenerateName: "e2e-other-",
+		Provisioner:  local.Provisioner, VolumeBindingMode: local.VolumeBindingMode,
 	}
 	must(t, e.api.Create(t.Context(), other))
 	t.Cleanup(func() { _ = e.api.Delete(context.Background(), other) })

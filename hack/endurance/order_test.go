@@ -127,7 +127,7 @@ func (o *order) cancel(a *actor, refused outcome) outcome {
 	a.until(o.name()+" is cancelled", func(ctx context.Context) error {
 		err := a.client.Cancel(ctx, client.KeySigner(o.sender.PrivateKey), o.name(), o.From, nil)
 		if used, ok := errors.AsType[*client.TicketUsedError](err); ok {
-			told = outcome{Receipt: client.Receipt{ID: used.ID, Height: used.Height}}
+			told = outcome{ID: used.ID, Height: used.Height}
 			a.journal.count("refused, and final before its cancellation")
 			return nil
 		}

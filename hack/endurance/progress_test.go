@@ -47,12 +47,10 @@ func watchExecutions(a *actor, n *node) {
 		}
 
 		err = counter.add(scrape{
-			position: position{
-				kills:   n.kills.Load(),
-				commits: read("posnet_block_commit_seconds_count"),
-				height:  read("posnet_consensus_height"),
-				round:   read("posnet_consensus_round"),
-			},
+			kills:      n.kills.Load(),
+			commits:    read("posnet_block_commit_seconds_count"),
+			height:     read("posnet_consensus_height"),
+			round:      read("posnet_consensus_round"),
 			executions: read("posnet_block_execute_seconds_count"),
 			fetched:    read("posnet_catchup_blocks_total"),
 		})

@@ -25,7 +25,7 @@ type desk struct {
 }
 
 func newDesk(w *world) *desk {
-	d := &desk{commandLine: commandLine{w: w, from: w.accounts["desk"]}, address: process.Loopback(process.Ports(w.t, 1))}
+	d := &desk{w: w, from: w.accounts["desk"], address: process.Loopback(process.Ports(w.t, 1))}
 	must(w.t, os.WriteFile(w.path("desk-tokens"), []byte(deskToken), 0o600))
 	d.start()
 	return d

@@ -80,14 +80,14 @@ func (e *Extent) addBlocks(dirs []*blockDir) {
 	next := uint64(1) // the lowest height that is not accounted for
 	addHoleBefore := func(first uint64, above progress.Mark) {
 		if first > next {
-			e.Holes = append(e.Holes, Range{Gap: progress.Gap{First: next, Last: first - 1}, Below: below, Above: above})
+			e.Holes = append(e.Holes, Range{First: next, Last: first - 1, Below: below, Above: above})
 		}
 	}
 
 	for _, d := range dirs {
 		if d.listedAt.IsZero() {
 			addHoleBefore(d.first(), progress.Mark{})
-			e.Unchecked = append(e.Unchecked, Range{Gap: progress.Gap{First: d.first(), Last: d.last()}, Below: below})
+			e.Unchecked = append(e.Unchecked, Range{First: d.first(), Last: d.last(), Below: below})
 			next = d.last() + 1
 			continue
 		}
@@ -104,7 +104,7 @@ func (e *Extent) addEnd(reached uint64) {
 	addHoleUpTo := func(last uint64, above progress.Mark) {
 		if last > e.Height {
 			below := progress.Mark{Height: e.Height, Hash: e.Hash}
-			e.Holes = append(e.Holes, Range{Gap: progress.Gap{First: e.Height + 1, Last: last}, Below: below, Above: above})
+			e.Holes = append(e.Holes, Range{First: e.Height + 1, Last: last, Below: below, Above: above})
 		}
 	}
 
@@ -124,7 +124,7 @@ func (e *Extent) excuseLateStart() {
 	}
 
 	hole, start := &e.Holes[0], progress.Mark{Height: base.Height, Hash: base.Hash}
-	e.Earlier = &Range{Gap: progress.Gap{First: 1, Last: min(hole.Last, base.Height)}, Above: start}
+	e.Earlier = &Range{First: 1, Last: min(hole.Last, base.Height), Above: start}
 	hole.First, hole.Below = base.Height+1, start
 	if hole.First > hole.Last {
 		e.Holes = e.Holes[1:]

@@ -62,7 +62,7 @@ func (d *Desk) ProposePayment(ctx context.Context, p Payment) (*Entry, error) {
 	tx := chain.Tx{From: p.From}
 	payer.SetPayments(&tx, []chain.Part{part})
 
-	order := payer.Order{Name: name, Tx: tx, Terms: payer.Terms{Audience: audience.Form}}
+	order := payer.Order{Name: name, Tx: tx, Audience: audience.Form}
 	if p.Again {
 		order.Again = []byte{0}
 	}

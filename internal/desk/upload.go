@@ -174,7 +174,7 @@ func (d *Desk) optionsFor(p *Payroll) payroll.Options {
 
 // parse reads the rows.
 func (p *Payroll) parse(options payroll.Options) (*payroll.File, error) {
-	for _, asset := range strings.Fields(p.Asset) {
+	for asset := range strings.FieldsSeq(p.Asset) {
 		if err := options.SetAsset(asset); err != nil {
 			return nil, err
 		}

@@ -276,6 +276,6 @@ func (r *restoration) leaveToOwner() *Result {
 func (r *restoration) result(state string, next ...string) *Result {
 	return &Result{
 		Network: r.name, Namespace: r.Namespace, State: state, Next: next,
-		Dates: Dates{SavedAt: r.file.SavedAt}, Changed: r.changed,
+		SavedAt: r.file.SavedAt, Changed: r.changed,
 	}
 }

@@ -1,6 +1,9 @@
 package chain
 
-import "fmt"
+import (
+	"fmt"
+	"slices"
+)
 
 // A register has a [Registration] as its payload; transfer, stake and enter have none. The payloads of version 3 are in deal.go,
 // asset.go, control.go and accountkeys.go.
@@ -133,10 +136,8 @@ func DecodeRegistration(b []byte) (*Registration, error) {
 func (k *ValidatorKeys) Distinct(account Address) error {
 	all := []PublicKey{k.Consensus, k.VRF, k.Peer, PublicKey(account)}
 	for i, a := range all {
-		for _, b := range all[i+1:] {
-			if a == b {
-				return fmt.Errorf("key %s is used in two roles: account, consensus, VRF and node keys must all differ", a)
-			}
+		if slices.Contains(all[i+1:], a) {
+			return fmt.Errorf("key %s is used in two roles: account, consensus, VRF and node keys must all differ", a)
 		}
 	}
 	return nil

@@ -122,7 +122,7 @@ func samples() []sample {
 	return []sample{
 		{"Tx", &sampleTx().Tx, into[Tx](MaxTxBytes)},
 		{"SignedTx", sampleTx(), func(b []byte) (any, error) { return DecodeTx(b) }},
-		{"ValidatorKeys", ptr(sampleKeys()), into[ValidatorKeys](1024)},
+		{"ValidatorKeys", new(sampleKeys()), into[ValidatorKeys](1024)},
 		{"Registration", sampleRegistration(), func(b []byte) (any, error) { return DecodeRegistration(b) }},
 		{"Vote", &sampleVote().Vote, into[Vote](1024)},
 		{"SignedVote", sampleVote(), into[SignedVote](1024)},
@@ -134,9 +134,9 @@ func samples() []sample {
 		{"VoteState", sampleState(), func(b []byte) (any, error) { return DecodeVoteState(b) }},
 		{"Evidence", sampleEvidence(), func(b []byte) (any, error) { return DecodeEvidence(b) }},
 		{"Genesis", sampleGenesis(), into[Genesis](MaxGenesisBytes)},
-		{"Params", ptr(ParamsV1()), into[Params](1024)},
+		{"Params", new(ParamsV1()), into[Params](1024)},
 		{"Identity", sampleIdentity(), into[Identity](4096)},
-		{"Params-2", ptr(sampleParams2()), into[Params](1024)},
+		{"Params-2", new(sampleParams2()), into[Params](1024)},
 		{"Draft", &Draft{Height: 42, Block: []byte{1, 2, 3}}, into[Draft](MaxProposalBytes)},
 		{"Seal", &Seal{Height: 1 << 63, BlockHash: fill(0xbb), Signature: Signature{6}}, into[Seal](MaxSealBytes)},
 		{"ShortDraft", &ShortDraft{Height: 42, TxRoot: fill(0xaa), IDs: h(fill(0xcc))}, into[ShortDraft](MaxProposalBytes)},
@@ -145,7 +145,8 @@ func samples() []sample {
 	}
 }
 
-func ptr[T any](v T) *T { return &v }
+//go:fix inline
+func ptr[T any](v T) *T { return new(v) }
 
 func TestEncodingsAreWhatTheyEverWere(t *testing.T) {
 	t.Parallel()

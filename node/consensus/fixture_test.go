@@ -25,7 +25,7 @@ func key(n byte, use byte) keys.PrivateKey { return keys.FromSeed([32]byte{n, us
 
 func newFixture(t testing.TB, n int) *fixture {
 	t.Helper()
-	f := &fixture{Rules: Rules{Genesis: chain.Sum([]byte("test genesis")), Height: 1, Params: chain.DefaultParams()}}
+	f := &fixture{Genesis: chain.Sum([]byte("test genesis")), Height: 1, Params: chain.DefaultParams()}
 	f.Seed = stake.GenesisSeed(f.Genesis)
 	by := map[chain.Address]member{}
 	var vs []stake.Validator

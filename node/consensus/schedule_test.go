@@ -3,6 +3,7 @@ package consensus
 import (
 	"fmt"
 	"math/rand/v2"
+	"slices"
 	"testing"
 
 	"github.com/posnet/posnet/node/chain"
@@ -127,10 +128,8 @@ func (a *adversary) lie(victim int) Event {
 }
 
 func (a *adversary) meet(name string) {
-	for _, k := range a.known {
-		if k == name {
-			return
-		}
+	if slices.Contains(a.known, name) {
+		return
 	}
 	a.known = append(a.known, name)
 }

@@ -65,7 +65,7 @@ func (w *world) seedFor(t testing.TB, winners []int) chain.Hash {
 }
 
 func (w *world) begin(r *Recovery) Begin {
-	return Begin{Rules: Rules{Height: w.height, Set: w.set, Seed: w.seed, Params: w.params}, ParentTime: parentTime, Recovered: r}
+	return Begin{Height: w.height, Set: w.set, Seed: w.seed, Params: w.params, ParentTime: parentTime, Recovered: r}
 }
 
 // block is the block of a name; the first to ask decides its round.

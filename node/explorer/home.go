@@ -63,7 +63,7 @@ func (e *Explorer) renderHome(ctx context.Context, notices []Notice) ([]byte, er
 
 	ch := e.backend.Chain()
 	s := ch.Status()
-	body := homePage{homeState: homeState{Height: s.Height, Tolerance: toleranceOf(&s), names: e.names()}}
+	body := homePage{Height: s.Height, Tolerance: toleranceOf(&s), names: e.names()}
 	body.today = e.now().UTC().Format(time.DateOnly)
 	body.Recovery = recoveryNoteOf(&s)
 	if s.Privacy != nil {

@@ -236,7 +236,7 @@ func TestGarbageInTheMeshBansItsSender(t *testing.T) {
 				if err != nil {
 					return n.banned(c.want) == 1
 				}
-				rpc := &pb.RPC{Subscriptions: []*pb.RPC_SubOpts{{Subscribe: ptr(true), Topicid: &v.protos.topic}}}
+				rpc := &pb.RPC{Subscriptions: []*pb.RPC_SubOpts{{Subscribe: new(true), Topicid: &v.protos.topic}}}
 				for _, m := range c.messages {
 					rpc.Publish = append(rpc.Publish, &pb.Message{Topic: &v.protos.topic, Data: m})
 				}
@@ -274,7 +274,8 @@ func mustID(t *testing.T) PeerID {
 	return IDOf(newKey(t).Public())
 }
 
-func ptr[T any](v T) *T { return &v }
+//go:fix inline
+func ptr[T any](v T) *T { return new(v) }
 
 func TestTooManyRequestsAtOnceAreAFlood(t *testing.T) {
 	t.Parallel()

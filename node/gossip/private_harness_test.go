@@ -58,7 +58,7 @@ func (s *privateState) list(ids ...PeerID) {
 func (s *privateState) configure(c *Config) {
 	c.Privacy = &Privacy{Standing: s.standing, Searching: s.searching.Load}
 	c.Live = s.live
-	c.Blocks = states{chainOf: chainOf{tip: 10}, base: 5}
+	c.Blocks = states{tip: 10, base: 5}
 }
 
 type privateNode struct {

@@ -286,7 +286,7 @@ func TestOtherPeersCannotKeepANodeFromDiallingAValidator(t *testing.T) {
 			n.discovery.mu.Lock()
 			defer n.discovery.mu.Unlock()
 			for range maxCandidates {
-				n.discovery.candidates[mustID(t)] = &candidate{attempts: attempts{dialing: true}}
+				n.discovery.candidates[mustID(t)] = &candidate{dialing: true}
 			}
 		},
 	} {

@@ -35,7 +35,7 @@ func (s *endingStream) Reset() error                     { s.resets.Add(1); retu
 func TestARequestMayBeCancelledWhileItIsWritten(t *testing.T) {
 	t.Parallel()
 	ctx, cancel := context.WithCancel(t.Context())
-	h := &endingHost{endingStream: endingStream{end: cancel}}
+	h := &endingHost{end: cancel}
 	n := &Network{peerTable: &peerTable{host: h}}
 	if a, err := n.ask(ctx, "peer", "/a/1", &peersAsk{}, 1, 16); err == nil || a != nil {
 		t.Fatalf("want only an error, got %v, %v", a, err)

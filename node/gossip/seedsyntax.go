@@ -33,7 +33,7 @@ func parseSeed(text string) (seed, error) {
 	if err != nil {
 		return seed{}, err
 	}
-	s := seed{network: p.Network, host: p.Host, target: target{port: p.Port}}
+	s := seed{network: p.Network, host: p.Host, port: p.Port}
 	if p.ID == "" {
 		return s, nil
 	}

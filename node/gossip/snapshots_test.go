@@ -85,7 +85,7 @@ func TestPartsOfASnapshotAreFetched(t *testing.T) {
 
 func TestHeadersAreFetchedWithTheSetsThatChange(t *testing.T) {
 	t.Parallel()
-	server, client := pair(t, states{chainOf: chainOf{tip: 20, size: 10}, base: 5})
+	server, client := pair(t, states{tip: 20, size: 10, base: 5})
 	got, err := client.FetchHeaders(t.Context(), server.ID(), 6, 50, chain.Sum([]byte("set 1")))
 	if err != nil || len(got) != 15 {
 		t.Fatalf("want headers 6 to 20, got %d, %v", len(got), err)
@@ -113,12 +113,12 @@ func TestHeadersAreFetchedWithTheSetsThatChange(t *testing.T) {
 
 func TestAnAnswerWithHeadersIsBoundedInBytes(t *testing.T) {
 	t.Parallel()
-	server, client := pair(t, states{chainOf: chainOf{tip: 200, size: 900_000}, base: 1})
+	server, client := pair(t, states{tip: 200, size: 900_000, base: 1})
 	got, err := client.FetchHeaders(t.Context(), server.ID(), 1, 200, chain.Hash{})
 	if err != nil || len(got) != 4 || !bytes.Equal(got[3].Header, []byte("header 4")) {
 		t.Fatalf("want as many as fit 4 MiB, got %d, %v", len(got), err)
 	}
-	server, client = pair(t, states{chainOf: chainOf{tip: 200, size: 10}, base: 1, read: 1 << 20})
+	server, client = pair(t, states{tip: 200, size: 10, base: 1, read: 1 << 20})
 	if got, err = client.FetchHeaders(t.Context(), server.ID(), 1, 200, chain.Hash{}); err != nil || len(got) != 17 {
 		t.Fatalf("want as many as 16 MiB of blocks are read for, got %d, %v", len(got), err)
 	}

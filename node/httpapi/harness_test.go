@@ -136,7 +136,7 @@ func (w *world) find(req *http.Request) (*routers.Route, map[string]string, erro
 		return route, params, nil
 	}
 	again := req.Clone(req.Context())
-	if p := strings.TrimSuffix(req.URL.Path, "/"); p != req.URL.Path {
+	if p, ok := strings.CutSuffix(req.URL.Path, "/"); ok {
 		again.URL.Path = p
 	} else {
 		again.URL.Path += "/"

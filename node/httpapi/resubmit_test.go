@@ -70,7 +70,7 @@ func (r *refusingAgain) Submit(ctx context.Context, raw []byte) (chain.Hash, err
 func TestAWaitingPutNeverRefusesWhatItHasAccepted(t *testing.T) {
 	t.Parallel()
 	w := newVersion3World(t)
-	node := &refusingAgain{dropping: dropping{Solo: w.Solo}}
+	node := &refusingAgain{Solo: w.Solo}
 	w.serveBackend(node, httpapi.Options{})
 
 	out := w.outcome(w.ticketTransfer(1, 1000), "?wait=final")

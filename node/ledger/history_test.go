@@ -308,8 +308,7 @@ func isSameRefusal(a, b error) bool {
 }
 
 func code(err error) chain.RefusalCode {
-	var r *chain.Refusal
-	if errors.As(err, &r) {
+	if r, ok := errors.AsType[*chain.Refusal](err); ok {
 		return r.Code
 	}
 	if err != nil {

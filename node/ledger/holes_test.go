@@ -18,7 +18,7 @@ func TestHoleMintingByAnExchange(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	// There is no kind of transaction that makes tokens, whatever its number.
-	for kind := chain.TxKind(0); kind < 64; kind++ {
+	for kind := range chain.TxKind(64) {
 		if kind == chain.TxTransfer || kind == chain.TxRegister || kind == chain.TxStake {
 			continue
 		}

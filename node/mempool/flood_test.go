@@ -33,8 +33,7 @@ func TestForgedTransactionsOfOneNonceCostTwoVerifications(t *testing.T) {
 		if r.Err == nil {
 			t.Fatalf("forged transaction %d is in the pool", i)
 		}
-		var why *chain.Refusal
-		if errors.As(r.Err, &why) {
+		if why, ok := errors.AsType[*chain.Refusal](r.Err); ok {
 			got[why.Code]++
 		}
 	}

@@ -1,6 +1,10 @@
 package mempool
 
-import "github.com/posnet/posnet/node/chain"
+import (
+	"slices"
+
+	"github.com/posnet/posnet/node/chain"
+)
 
 // nearCapacity reports whether bytes more would exceed what clients of this node (own) or peers may fill.
 func (p *Pool) nearCapacity(bytes int, own bool) bool {
@@ -64,8 +68,8 @@ func (p *Pool) makeRoom(tx *Tx, a *account) error {
 		}
 	}
 	if !p.fits(tx) {
-		for i := len(victims) - 1; i >= 0; i-- {
-			p.put(victims[i].account, victims[i])
+		for _, victim := range slices.Backward(victims) {
+			p.put(victim.account, victim)
 		}
 		if !p.readyWith(tx, a) {
 			return chain.Refuse(chain.RefusedPoolFull, "too many transactions are waiting: send this one after those of the account that come before it")

@@ -95,7 +95,7 @@ func (tx *Tx) readDeal() error {
 			t.ownPart = d.Part
 			continue
 		}
-		t.debits = append(t.debits, debit{source: source{account: d.Account, asset: d.Asset}, amount: d.Amount, part: d.Part})
+		t.debits = append(t.debits, debit{account: d.Account, asset: d.Asset, amount: d.Amount, part: d.Part})
 		t.addHolding(d.Account, d.Asset)
 	}
 
@@ -115,7 +115,7 @@ func (tx *Tx) readTake() error {
 	}
 
 	tx.involve(tx.Body.To)
-	tx.terms.debits = []debit{{source: source{account: tx.Body.To, asset: take.Asset, forced: true}, amount: take.Amount}}
+	tx.terms.debits = []debit{{account: tx.Body.To, asset: take.Asset, forced: true, amount: take.Amount}}
 	tx.terms.addHolding(tx.Body.To, take.Asset)
 	tx.terms.addHolding(tx.Body.From, take.Asset)
 	return nil

@@ -3,6 +3,7 @@ package mempool_test
 import (
 	"encoding/binary"
 	"errors"
+	"maps"
 	"slices"
 	"testing"
 
@@ -56,12 +57,8 @@ func committed(p *mempool.Pool, height, time uint64, ids []chain.Hash, senders [
 
 func (l *model) clone() *model {
 	c := newModel()
-	for a, v := range l.balance {
-		c.balance[a] = v
-	}
-	for a, v := range l.nonce {
-		c.nonce[a] = v
-	}
+	maps.Copy(c.balance, l.balance)
+	maps.Copy(c.nonce, l.nonce)
 	return c
 }
 

@@ -23,7 +23,7 @@ func TestTheOutcomeOfABlockIsKeptWhileTheBlockIs(t *testing.T) {
 		t.Fatal(err)
 	}
 	r := &Replica{core: consensus.New(consensus.Config{}), outcomes: map[chain.Hash]*ledger.Outcome{}}
-	r.core.Step(consensus.Begin{Rules: consensus.Rules{Height: 1, Set: set, Params: chain.DefaultParams()}})
+	r.core.Step(consensus.Begin{Height: 1, Set: set, Params: chain.DefaultParams()})
 	b := &chain.Block{Header: chain.Header{ // of round 1, which asks for no proof of the lottery
 		Version: chain.HeaderVersion, Height: 1, Round: 1, Forger: set.At(0).Address, Time: 1,
 		TxRoot: chain.MerkleRoot(nil), Evidence: chain.MerkleRoot(nil), Set: set.Hash(), NextSet: set.Hash(),

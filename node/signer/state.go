@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"encoding/binary"
 	"fmt"
+	"slices"
 
 	"github.com/posnet/posnet/node/wal"
 )
@@ -126,9 +127,9 @@ func (s *state) add(entry signed) {
 
 // find looks for a slot among the recent ones, latest first.
 func (s *state) find(slot Slot) (signed, bool) {
-	for i := len(s.recent) - 1; i >= 0; i-- {
-		if s.recent[i].slot == slot {
-			return s.recent[i], true
+	for _, v := range slices.Backward(s.recent) {
+		if v.slot == slot {
+			return v, true
 		}
 	}
 	return signed{}, false

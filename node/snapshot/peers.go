@@ -31,7 +31,7 @@ type peerScore struct {
 const quickAnswer = time.Second
 
 func (e *Engine) newScore() *peerScore {
-	return &peerScore{Score: fetch.Score{Priority: -int64(e.now)}, asked: -requestInterval, offered: -offerInterval, waitingSince: e.now}
+	return &peerScore{Priority: -int64(e.now), asked: -requestInterval, offered: -offerInterval, waitingSince: e.now}
 }
 
 func (e *Engine) score(peer string) *peerScore { return e.tracker.Score(peer, e.now) }

@@ -57,7 +57,7 @@ func TestNoTextBecomesAFormulaUnderAnySeparator(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		s := &statement.Statement{Asset: texts.Draw(t, "asset")}
 		for _, text := range append(rapid.SliceOfN(texts, 10, 10).Draw(t, "texts"), "a;=1+1;b", `a;"=1"`, "a\n=1") {
-			s.Rows = append(s.Rows, statement.Row{Entry: api.Entry{ID: text, Kind: text, Memo: text}})
+			s.Rows = append(s.Rows, statement.Row{ID: text, Kind: text, Memo: text})
 		}
 		file := strings.ReplaceAll(strings.TrimPrefix(csvOf(t, s), "\ufeff"), "\r\n", "\n")
 		if terminal.Lines(file) != file {

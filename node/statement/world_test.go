@@ -118,7 +118,7 @@ func (n *node) Entries(_ context.Context, q api.EntryQuery) (*api.EntryPage, err
 
 // currentAt is what the node reports at a time if it hears all validators.
 func (n *node) currentAt(now time.Time) *client.Moment {
-	return &client.Moment{Time: now, Synced: true, Status: api.Status{Height: n.height(), OnlineStake: 3, TotalStake: 3}}
+	return &client.Moment{Time: now, Synced: true, Height: n.height(), OnlineStake: 3, TotalStake: 3}
 }
 
 func (n *node) reader() *statement.Reader {

@@ -3,6 +3,7 @@ package store
 import (
 	"bytes"
 	"errors"
+	"maps"
 	"runtime/debug"
 	"slices"
 	"strings"
@@ -43,9 +44,7 @@ func TestTheCacheOfStateGivesTheLatestValueOrNone(t *testing.T) {
 		t.Repeat(map[string]func(*rapid.T){
 			"a block is committed": func(t *rapid.T) {
 				next := map[string][]byte{}
-				for k, v := range tips[len(tips)-1] {
-					next[k] = v
-				}
+				maps.Copy(next, tips[len(tips)-1])
 				var changes []KV
 				for _, k := range rapid.SliceOfNDistinct(key, 0, 4, rapid.ID[string]).Draw(t, "keys") {
 					kv := KV{Key: []byte(k)}

@@ -30,7 +30,7 @@ func pipeline(t *testing.T, level slog.Level) (*telemetry.Logging, *bytes.Buffer
 func lines(t *testing.T, out []byte) []map[string]any {
 	t.Helper()
 	var all []map[string]any
-	for _, line := range bytes.Split(bytes.TrimSpace(out), []byte("\n")) {
+	for line := range bytes.SplitSeq(bytes.TrimSpace(out), []byte("\n")) {
 		if len(line) == 0 {
 			continue
 		}

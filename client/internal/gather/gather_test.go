@@ -274,7 +274,7 @@ func TestAFullGroupLeavesAtOnceAndExceedsNoLimit(t *testing.T) {
 		d.MaxSize = 6
 		d.Size = func(word string) int { return len(word) }
 
-		for _, word := range strings.Fields("first a b c ddd eee ff ggg hh") {
+		for word := range strings.FieldsSeq("first a b c ddd eee ff ggg hh") {
 			d.join(word)
 		}
 		d.expectRequests("a b c", "ddd eee", "ff ggg")

@@ -6,7 +6,6 @@ import (
 	"fmt"
 
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/desired"
@@ -76,9 +75,9 @@ func (s *Syncer) SyncCertificate(ctx context.Context, in *Input) (problem.List, 
 
 // removeCertificate deletes the ConfigMap last: it is how the next reconcile finds the Secret after a crash.
 func (s *Syncer) removeCertificate(ctx context.Context, n *v1alpha1.PoSNetwork) error {
-	err := s.Objects.Remove(ctx, &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Name: desired.ServedCertificateName(n.Name)}})
+	err := s.Objects.Remove(ctx, &corev1.Secret{Name: desired.ServedCertificateName(n.Name)})
 	if err != nil {
 		return err
 	}
-	return s.Objects.Remove(ctx, &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Name: desired.AuthoritiesName(n.Name)}})
+	return s.Objects.Remove(ctx, &corev1.ConfigMap{Name: desired.AuthoritiesName(n.Name)})
 }

@@ -4,7 +4,6 @@ import (
 	"context"
 
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/posnet/posnet/controllers/desired"
 	"github.com/posnet/posnet/controllers/internal/clients"
@@ -21,7 +20,7 @@ func (s *Syncer) SyncClients(ctx context.Context, in *Input, plan Plan) clients.
 	result := clients.Sync(ctx, s.Objects.Urgent(), s.clientsInput(in, plan))
 	for _, e := range result.Events {
 		// Without the related object, the events of two clients would be merged into one.
-		secret := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: n.Namespace, Name: clients.SecretName(n.Name, e.Client)}}
+		secret := &corev1.Secret{Namespace: n.Namespace, Name: clients.SecretName(n.Name, e.Client)}
 		level := corev1.EventTypeNormal
 		if e.Reason == clients.EventNotRestored {
 			level = corev1.EventTypeWarning

@@ -4,7 +4,6 @@ import (
 	"context"
 
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/log"
 
 	"github.com/posnet/posnet/api/v1alpha1"
@@ -64,7 +63,7 @@ func (s *Syncer) syncDeliveries(ctx context.Context, in *Input, plan Plan, compa
 func (s *Syncer) warnOfBacklogs(in *Input, backlogs []deliveries.Backlog) {
 	for _, backlog := range backlogs {
 		// Without the related object, the events of two webhooks would be merged into one.
-		claim := &corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{Namespace: in.Network.Namespace, Name: backlog.Claim}}
+		claim := &corev1.PersistentVolumeClaim{Namespace: in.Network.Namespace, Name: backlog.Claim}
 		s.Objects.Eventf(claim, corev1.EventTypeWarning, "WebhookRemoved", "Deliver", "%s", backlog.Message())
 	}
 }

@@ -2,7 +2,6 @@ package addons
 
 import (
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
 // isRestoring also holds before pods that were waiting for a genesis have begun to restore.
@@ -13,7 +12,7 @@ func (in *Input) isRestoring() bool {
 // announceSecret emits the event for a Secret that was just generated. holds describes its content. During a restore it is
 // a warning, because the outside systems still have the value of the lost network.
 func (s *Syncer) announceSecret(in *Input, name, action, holds string) {
-	secret := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: in.Network.Namespace, Name: name}}
+	secret := &corev1.Secret{Namespace: in.Network.Namespace, Name: name}
 	if !in.isRestoring() {
 		s.Objects.Eventf(secret, corev1.EventTypeNormal, "SecretCreated", action, "Created Secret %s with %s", name, holds)
 		return

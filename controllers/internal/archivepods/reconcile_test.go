@@ -92,8 +92,10 @@ func TestAnArchivePodThatLacksBlocksIsReportedAndLeftOut(t *testing.T) {
 func TestAForeignArchiveServiceIsKeptAndBlocksNothing(t *testing.T) {
 	t.Parallel()
 	w := fakecluster.New(t, `{storage: {archives: 1}}`)
-	service := &corev1.Service{ObjectMeta: metav1.ObjectMeta{Namespace: fakecluster.Namespace,
-		Name: desired.ArchiveServiceName(fakecluster.Name)}}
+	service := &corev1.Service{
+		Namespace: fakecluster.Namespace,
+		Name:      desired.ArchiveServiceName(fakecluster.Name),
+	}
 	w.Must(w.API.Create(t.Context(), service))
 	r := w.Operator()
 	w.Rounds(r, 10)

@@ -263,7 +263,7 @@ func TestAPrivateChainWithoutRecipientsGetsNoWriter(t *testing.T) {
 func TestADeploymentOfAnotherOwnerIsNeitherChangedNorRemoved(t *testing.T) {
 	t.Parallel()
 	w := fakecluster.NewBackedUpCluster(t, fakecluster.OneValidator)
-	theirs := &appsv1.Deployment{ObjectMeta: metav1.ObjectMeta{Namespace: fakecluster.Namespace, Name: fakecluster.WriterName}}
+	theirs := &appsv1.Deployment{Namespace: fakecluster.Namespace, Name: fakecluster.WriterName}
 	w.Must(w.API.Create(t.Context(), theirs))
 
 	w.Declare("s3://books/a")

@@ -40,9 +40,9 @@ type evaluation struct {
 }
 
 func newEvaluation(status metav1.ConditionStatus, reason, format string, args ...any) evaluation {
-	return evaluation{Condition: metav1.Condition{
+	return evaluation{
 		Type: v1alpha1.ConditionBackedUp, Status: status, Reason: reason, Message: fmt.Sprintf(format, args...),
-	}}
+	}
 }
 
 func bad(reason, format string, args ...any) evaluation {

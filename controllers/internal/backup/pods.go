@@ -145,9 +145,9 @@ func verifier(in *Input) companion.Spec {
 	// The height changes all the time, so each run reads it from the ConfigMap.
 	spec.Files[minHeightFile], _, _ = strings.Cut(in.Archived.Value, ":")
 	minHeight := &corev1.ConfigMapKeySelector{
-		LocalObjectReference: corev1.LocalObjectReference{Name: companion.FilesName(n.Name, spec.Name)},
-		Key:                  minHeightFile,
-		Optional:             new(true), // it is written after the pod's needs are checked, and mounted as well
+		Name:     companion.FilesName(n.Name, spec.Name),
+		Key:      minHeightFile,
+		Optional: new(true), // it is written after the pod's needs are checked, and mounted as well
 	}
 	spec.Env = append(spec.Env, corev1.EnvVar{Name: "MIN_HEIGHT", ValueFrom: &corev1.EnvVarSource{ConfigMapKeyRef: minHeight}})
 	spec.Args = append(spec.Args, "--min-height=$(MIN_HEIGHT)")
@@ -168,7 +168,7 @@ func addIdentity(spec *companion.Spec, secret string) {
 		Items:       []corev1.KeyToPath{{Key: v1alpha1.IdentityKey, Path: v1alpha1.IdentityKey}},
 		DefaultMode: new(int32(0o440)),
 	}
-	spec.Volumes = append(spec.Volumes, corev1.Volume{Name: "identity", VolumeSource: corev1.VolumeSource{Secret: source}})
+	spec.Volumes = append(spec.Volumes, corev1.Volume{Name: "identity", Secret: source})
 	spec.Mounts = append(spec.Mounts, corev1.VolumeMount{Name: "identity", MountPath: identityDir, ReadOnly: true})
 	spec.Args = append(spec.Args, "--identity="+identityDir+"/"+v1alpha1.IdentityKey)
 }

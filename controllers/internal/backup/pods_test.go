@@ -8,7 +8,6 @@ import (
 	"testing"
 
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/yaml"
 
@@ -74,7 +73,7 @@ networkPolicy: {apiFrom: [], egress: {}, metricsFrom: {matchLabels: {team: obser
 metadata: {labels: {team: chain}}
 podTemplate: {labels: {only: nodes}}`},
 	} {
-		n := &v1alpha1.PoSNetwork{ObjectMeta: metav1.ObjectMeta{Name: "web", Namespace: "shop", UID: "1"}}
+		n := &v1alpha1.PoSNetwork{Name: "web", Namespace: "shop", UID: "1"}
 		if err := yaml.UnmarshalStrict([]byte(x.spec), &n.Spec); err != nil {
 			t.Fatal(err)
 		}
@@ -99,7 +98,7 @@ podTemplate: {labels: {only: nodes}}`},
 
 func TestTheLongestNameOfANetworkFitsACronJob(t *testing.T) {
 	t.Parallel()
-	n := &v1alpha1.PoSNetwork{ObjectMeta: metav1.ObjectMeta{Name: strings.Repeat("n", 40)}}
+	n := &v1alpha1.PoSNetwork{Name: strings.Repeat("n", 40)}
 	n.Spec.Backup = &v1alpha1.BackupSpec{Verify: &v1alpha1.VerifySpec{}}
 	if name := companion.ObjectName(n.Name, verifier(&Input{Network: n}).Name); len(name) > companion.MaxScheduledName {
 		t.Errorf("%s has %d characters", name, len(name))

@@ -281,7 +281,7 @@ func TestALostTreasuryIsNotReplaced(t *testing.T) {
 	r := w.Operator()
 	w.UntilReady(r)
 	for _, name := range []string{desired.TreasuryName(fakecluster.Name), desired.FaucetName(fakecluster.Name)} {
-		w.Must(w.API.Delete(t.Context(), &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Name: name, Namespace: fakecluster.Namespace}}))
+		w.Must(w.API.Delete(t.Context(), &corev1.Secret{Name: name, Namespace: fakecluster.Namespace}))
 	}
 	for range 3 {
 		w.Must(w.Reconcile(r))
@@ -389,8 +389,8 @@ func TestOnlyPodsOfTheStatefulSetWithBoundVolumesTakePart(t *testing.T) {
 	w.Kubernetes()
 	// A pod with the labels and a fitting name that no StatefulSet made.
 	w.Must(w.API.Create(t.Context(), &corev1.Pod{
-		ObjectMeta: metav1.ObjectMeta{Name: desired.PodName(fakecluster.Name, 7), Namespace: fakecluster.Namespace,
-			Labels: desired.SelectorLabels(fakecluster.Name)},
+		Name: desired.PodName(fakecluster.Name, 7), Namespace: fakecluster.Namespace,
+		Labels: desired.SelectorLabels(fakecluster.Name),
 		Status: corev1.PodStatus{Phase: corev1.PodRunning, PodIP: "10.9.9.9"},
 	}))
 	claim := &corev1.PersistentVolumeClaim{}

@@ -146,8 +146,10 @@ func TestOnlyAnInvitationToTheSameChainReplacesTheFirst(t *testing.T) {
 	w.WantCondition(v1alpha1.ConditionDegraded, metav1.ConditionTrue, v1alpha1.ReasonInvitationInvalid, "")
 
 	w.Must(w.API.Delete(t.Context(), newer))
-	w.Must(w.API.Delete(t.Context(), &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Name: desired.LiveName(fakecluster.Name),
-		Namespace: fakecluster.Namespace}}))
+	w.Must(w.API.Delete(t.Context(), &corev1.ConfigMap{
+		Name:      desired.LiveName(fakecluster.Name),
+		Namespace: fakecluster.Namespace,
+	}))
 	unchanged()
 	w.WantHealthy()
 
@@ -164,8 +166,10 @@ func TestOnlyAnInvitationToTheSameChainReplacesTheFirst(t *testing.T) {
 func TestALostTreasuryOfAJoinedNetworkIsNotReplaced(t *testing.T) {
 	t.Parallel()
 	w, r, _ := fakecluster.Joined(t)
-	w.Must(w.API.Delete(t.Context(), &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Name: desired.TreasuryName(fakecluster.Name),
-		Namespace: fakecluster.Namespace}}))
+	w.Must(w.API.Delete(t.Context(), &corev1.Secret{
+		Name:      desired.TreasuryName(fakecluster.Name),
+		Namespace: fakecluster.Namespace,
+	}))
 	w.LoseStatus()
 	w.Rounds(r, 2)
 	w.WantCondition(v1alpha1.ConditionDegraded, metav1.ConditionTrue, v1alpha1.ReasonTreasuryMissing, "")

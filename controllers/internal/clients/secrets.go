@@ -59,7 +59,7 @@ func registryIn(secret *corev1.Secret) (r registry) {
 func ownedSecret(n *v1alpha1.PoSNetwork, name string, stored *corev1.Secret, data map[string][]byte) *corev1.Secret {
 	secret := stored.DeepCopy()
 	if secret == nil {
-		secret = &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Name: name, Namespace: n.Namespace}}
+		secret = &corev1.Secret{Name: name, Namespace: n.Namespace}
 	}
 
 	for label, value := range desired.Labels(n.Name) {

@@ -62,7 +62,7 @@ type node struct {
 }
 
 func newWorld(t failer, specs ...v1alpha1.ClientSpec) *world {
-	n := &v1alpha1.PoSNetwork{ObjectMeta: metav1.ObjectMeta{Name: "web", Namespace: "shop", UID: "network"}}
+	n := &v1alpha1.PoSNetwork{Name: "web", Namespace: "shop", UID: "network"}
 	n.Spec.API.Clients = specs
 	w := &world{t: t, network: n, objects: map[string]client.Object{}, refused: map[string]bool{}, afterWrite: func() {}}
 	w.in = Input{
@@ -79,9 +79,9 @@ func newWorld(t failer, specs ...v1alpha1.ClientSpec) *world {
 func (w *world) restoreLive() {
 	if w.objects[liveName] == nil {
 		w.writes++
-		w.objects[liveName] = &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{
+		w.objects[liveName] = &corev1.ConfigMap{
 			Name: liveName, Labels: desired.Labels("web"), UID: types.UID(strconv.Itoa(w.writes)),
-		}}
+		}
 	}
 }
 
@@ -95,7 +95,7 @@ func (w *world) start() {
 }
 
 func (w *world) replacePod(i int) {
-	w.nodes[i] = &node{pod: &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Name: fmt.Sprint("web-", i)}}, accepts: w.published()}
+	w.nodes[i] = &node{pod: &corev1.Pod{Name: fmt.Sprint("web-", i)}, accepts: w.published()}
 }
 
 func (w *world) published() []tokenfile.Client {

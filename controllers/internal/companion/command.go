@@ -60,9 +60,9 @@ func MountSecret(spec *Spec, volume, secret, key string) string {
 // MountConfigMap mounts one key of a ConfigMap. It returns the path.
 func MountConfigMap(spec *Spec, volume, configMap, key string) string {
 	source := &corev1.ConfigMapVolumeSource{
-		LocalObjectReference: corev1.LocalObjectReference{Name: configMap},
-		Items:                []corev1.KeyToPath{{Key: key, Path: key}},
-		DefaultMode:          new(int32(0o444)),
+		Name:        configMap,
+		Items:       []corev1.KeyToPath{{Key: key, Path: key}},
+		DefaultMode: new(int32(0o444)),
 	}
 	return mountObject(spec, volume, configMapsDir, corev1.VolumeSource{ConfigMap: source}) + "/" + key
 }

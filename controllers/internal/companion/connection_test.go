@@ -8,7 +8,6 @@ import (
 	"testing"
 
 	appsv1 "k8s.io/api/apps/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/fake"
 
@@ -46,7 +45,7 @@ func (memoryCluster) Resolve(context.Context, preflight.Reference) (preflight.Ob
 
 func TestACompanionRestartsForTLSButNotForANewAuthorityOrAnUnknownEndpoint(t *testing.T) {
 	t.Parallel()
-	n := &v1alpha1.PoSNetwork{ObjectMeta: metav1.ObjectMeta{Name: "web", Namespace: "shop"}}
+	n := &v1alpha1.PoSNetwork{Name: "web", Namespace: "shop"}
 	cluster := memoryCluster{fake.NewClientBuilder().Build()}
 	run := func(endpoint *desired.Endpoint) (State, appsv1.DeploymentSpec) {
 		r := &Runner{Cluster: cluster, Nodes: desired.Input{Network: n, ClusterDomain: "cluster.local"}, Pods: 1, Endpoint: endpoint}

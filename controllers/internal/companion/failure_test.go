@@ -46,9 +46,9 @@ func TestTheStateSaysWhyAPodDoesNotRun(t *testing.T) {
 		},
 	} {
 		created := metav1.Unix(1_700_000_000, 0)
-		pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{
+		pod := &corev1.Pod{
 			Name: "p", CreationTimestamp: created, Labels: map[string]string{desired.ComponentLabel: "backup"},
-		}}
+		}
 		if err := yaml.UnmarshalStrict([]byte(x.status), &pod.Status); err != nil {
 			t.Fatalf("%s: %v", name, err)
 		}

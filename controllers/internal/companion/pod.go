@@ -68,14 +68,14 @@ func podTemplate(in desired.Input, spec *Spec, nodes []string) (*corev1.PodTempl
 func probe(port, path string, periodSeconds int32) *corev1.Probe {
 	get := &corev1.HTTPGetAction{Path: path, Port: intstr.FromString(port), Scheme: corev1.URISchemeHTTP}
 	return &corev1.Probe{
-		ProbeHandler:  corev1.ProbeHandler{HTTPGet: get},
+		HTTPGet:       get,
 		PeriodSeconds: periodSeconds, TimeoutSeconds: 5, FailureThreshold: 3, SuccessThreshold: 1,
 	}
 }
 
 func mountFiles(pod *corev1.PodSpec, configMap string) {
 	source := &corev1.ConfigMapVolumeSource{
-		LocalObjectReference: corev1.LocalObjectReference{Name: configMap}, DefaultMode: new(int32(0o444)),
+		Name: configMap, DefaultMode: new(int32(0o444)),
 	}
 	mount(pod, "files", FilesDir, corev1.VolumeSource{ConfigMap: source})
 }

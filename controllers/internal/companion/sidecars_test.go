@@ -17,10 +17,11 @@ func startRun(w *fakecluster.CompanyCluster, name string) *batchv1.Job {
 	w.T.Helper()
 	cron := &batchv1.CronJob{}
 	w.Get(fakecluster.VerifierName, cron)
-	job := &batchv1.Job{Spec: cron.Spec.JobTemplate.Spec, ObjectMeta: metav1.ObjectMeta{
+	job := &batchv1.Job{
+		Spec:      cron.Spec.JobTemplate.Spec,
 		Namespace: fakecluster.Namespace, Name: name, UID: w.UID(), Labels: cron.Spec.JobTemplate.Labels,
 		OwnerReferences: []metav1.OwnerReference{{UID: cron.UID}},
-	}}
+	}
 	w.Must(w.API.Create(w.T.Context(), job))
 	return job
 }
@@ -28,10 +29,11 @@ func startRun(w *fakecluster.CompanyCluster, name string) *batchv1.Job {
 // addAttempt gives a Job a running pod, whose own container has a state.
 func addAttempt(w *fakecluster.CompanyCluster, job *batchv1.Job, name string, own corev1.ContainerState) {
 	w.T.Helper()
-	pod := &corev1.Pod{Spec: job.Spec.Template.Spec, ObjectMeta: metav1.ObjectMeta{
+	pod := &corev1.Pod{
+		Spec:      job.Spec.Template.Spec,
 		Namespace: fakecluster.Namespace, Name: name, UID: w.UID(), Labels: job.Labels, CreationTimestamp: metav1.NewTime(w.Clock),
 		OwnerReferences: []metav1.OwnerReference{{UID: job.UID}},
-	}}
+	}
 	w.Must(w.API.Create(w.T.Context(), pod))
 	pod.Status = corev1.PodStatus{Phase: corev1.PodRunning, ContainerStatuses: []corev1.ContainerStatus{{Name: "backup-verify", State: own}}}
 	w.Must(w.API.Status().Update(w.T.Context(), pod))

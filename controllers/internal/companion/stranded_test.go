@@ -56,8 +56,8 @@ func TestADrainDoesNotMakeAJobStuckButADeadOrFullMachineDoes(t *testing.T) {
 	var event string
 	r := &Runner{Now: time.Unix(1e9, 0)}
 	r.LastWarning = func(context.Context, types.UID, string) (string, time.Time, error) { return event, r.Now, nil }
-	job := &batchv1.Job{ObjectMeta: metav1.ObjectMeta{UID: "job"}}
-	pod := corev1.Pod{ObjectMeta: metav1.ObjectMeta{OwnerReferences: []metav1.OwnerReference{{UID: job.UID}}}}
+	job := &batchv1.Job{UID: "job"}
+	pod := corev1.Pod{OwnerReferences: []metav1.OwnerReference{{UID: job.UID}}}
 	evicted := pod
 	evicted.Status = corev1.PodStatus{Phase: corev1.PodFailed, Reason: "Evicted", Message: "low on ephemeral-storage"}
 

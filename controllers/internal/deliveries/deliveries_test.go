@@ -10,7 +10,6 @@ import (
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/yaml"
 
@@ -26,7 +25,7 @@ import (
 
 func network(t *testing.T, spec string) *v1alpha1.PoSNetwork {
 	t.Helper()
-	n := &v1alpha1.PoSNetwork{ObjectMeta: metav1.ObjectMeta{Name: "web", Namespace: "shop", UID: "1"}}
+	n := &v1alpha1.PoSNetwork{Name: "web", Namespace: "shop", UID: "1"}
 	if err := yaml.UnmarshalStrict([]byte(spec), &n.Spec); err != nil {
 		t.Fatal(err)
 	}

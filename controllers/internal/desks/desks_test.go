@@ -312,8 +312,8 @@ func TestADeskReadsItsWebhookFromASecretAndMayReachIt(t *testing.T) {
 	w.WantDesks(v1alpha1.ReasonFailing, "Secret chat does not exist")
 
 	w.Must(w.API.Create(t.Context(), &corev1.Secret{
-		ObjectMeta: metav1.ObjectMeta{Namespace: fakecluster.Namespace, Name: "chat"},
-		Data:       map[string][]byte{v1alpha1.WebhookURLKey: []byte("https://chat.example.com/secret")},
+		Namespace: fakecluster.Namespace, Name: "chat",
+		Data: map[string][]byte{v1alpha1.WebhookURLKey: []byte("https://chat.example.com/secret")},
 	}))
 	w.Settle()
 	w.WantDesks(v1alpha1.ReasonReady, "")

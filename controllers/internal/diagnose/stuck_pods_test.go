@@ -23,7 +23,7 @@ func TestTheCauseOfACrashIsWhatTheProgramSaidLast(t *testing.T) {
 		"{\"level\":\"info\"}\n": "ended with exit code 1; kubectl logs --previous web-2 -c node shows why",
 		termination.Message(termination.With(errors.New("full"), termination.Reason{Code: termination.NoRoom})): "spec.storage.size)",
 	} {
-		v := &view.Pod{Pod: &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Name: "web-2"}, Status: corev1.PodStatus{ContainerStatuses: []corev1.ContainerStatus{{
+		v := &view.Pod{Pod: &corev1.Pod{Name: "web-2", Status: corev1.PodStatus{ContainerStatuses: []corev1.ContainerStatus{{
 			Name:                 desired.NodeContainer,
 			State:                corev1.ContainerState{Waiting: &corev1.ContainerStateWaiting{Reason: "CrashLoopBackOff"}},
 			LastTerminationState: corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{ExitCode: 1, Message: said}},

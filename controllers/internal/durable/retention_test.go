@@ -81,9 +81,9 @@ func TestRecreatedBeforeTheGarbageIsCollected(t *testing.T) {
 	w.Must(w.API.Delete(t.Context(), old))
 	w.Clock = w.Clock.Add(time.Second)
 	w.Must(w.API.Create(t.Context(), &v1alpha1.PoSNetwork{
-		ObjectMeta: metav1.ObjectMeta{Name: fakecluster.Name, Namespace: fakecluster.Namespace, UID: w.UID(), Generation: 1,
-			CreationTimestamp: metav1.NewTime(w.Clock)},
-		Spec: old.Spec,
+		Name: fakecluster.Name, Namespace: fakecluster.Namespace, UID: w.UID(), Generation: 1,
+		CreationTimestamp: metav1.NewTime(w.Clock),
+		Spec:              old.Spec,
 	}))
 	w.Must(w.Reconcile(r)) // faster than the garbage collector
 	w.CollectGarbage(old)
@@ -136,9 +136,9 @@ func TestARecreatedNetworkTakesUpItsChain(t *testing.T) {
 	w.Must(w.API.Delete(t.Context(), old))
 	w.CollectGarbage(old)
 	w.Must(w.API.Create(t.Context(), &v1alpha1.PoSNetwork{
-		ObjectMeta: metav1.ObjectMeta{Name: fakecluster.Name, Namespace: fakecluster.Namespace, UID: w.UID(), Generation: 1,
-			CreationTimestamp: metav1.NewTime(w.Clock.Add(time.Hour))},
-		Spec: spec,
+		Name: fakecluster.Name, Namespace: fakecluster.Namespace, UID: w.UID(), Generation: 1,
+		CreationTimestamp: metav1.NewTime(w.Clock.Add(time.Hour)),
+		Spec:              spec,
 	}))
 	w.UntilReady(w.Operator())
 	if got := w.OnlyGenesis(); got != hash || w.Network().Status.GenesisHash != hash || len(w.Accounts) != 1 {

@@ -25,7 +25,7 @@ import (
 func (w *Cluster) LoseGenesis() {
 	w.T.Helper()
 	w.Must(client.IgnoreNotFound(w.API.Delete(w.T.Context(), &corev1.ConfigMap{
-		ObjectMeta: metav1.ObjectMeta{Name: desired.GenesisName(Name), Namespace: Namespace},
+		Name: desired.GenesisName(Name), Namespace: Namespace,
 	})))
 }
 
@@ -102,9 +102,7 @@ func (w *Cluster) Recreate(class string) {
 	w.CollectGarbage(old)
 	w.Clock = w.Clock.Add(time.Hour)
 	w.Must(w.API.Create(w.T.Context(), &v1alpha1.PoSNetwork{
-		ObjectMeta: metav1.ObjectMeta{
-			Name: Name, Namespace: Namespace, UID: w.UID(), Generation: 1, CreationTimestamp: metav1.NewTime(w.Clock),
-		},
+		Name: Name, Namespace: Namespace, UID: w.UID(), Generation: 1, CreationTimestamp: metav1.NewTime(w.Clock),
 		Spec: spec,
 	}))
 }
@@ -149,7 +147,7 @@ func (w *Cluster) Strand(ordinal int32, message string) *corev1.PersistentVolume
 func (w *Cluster) SetMachineReady(ordinal int32, ready corev1.ConditionStatus, taints ...corev1.Taint) {
 	w.T.Helper()
 	name := fmt.Sprint("machine-", ordinal)
-	machine := &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: name, Labels: map[string]string{corev1.LabelHostname: name}}}
+	machine := &corev1.Node{Name: name, Labels: map[string]string{corev1.LabelHostname: name}}
 	w.Must(client.IgnoreNotFound(w.API.Delete(w.T.Context(), machine)))
 	machine.Spec.Taints = taints
 	machine.Status.Conditions = []corev1.NodeCondition{

@@ -103,7 +103,7 @@ func NewBackedUpCluster(t *testing.T, spec string) *BackedUpCluster {
 
 func (w *Cluster) PutSecret(name string, data map[string]string) {
 	w.T.Helper()
-	secret := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: Namespace, Name: name}, Data: map[string][]byte{}}
+	secret := &corev1.Secret{Namespace: Namespace, Name: name, Data: map[string][]byte{}}
 	for key, value := range data {
 		secret.Data[key] = []byte(value)
 	}
@@ -115,7 +115,7 @@ func (w *BackedUpCluster) Declare(url string) {
 	w.T.Helper()
 	w.Edit(func(n *v1alpha1.PoSNetwork) {
 		n.Spec.Backup = &v1alpha1.BackupSpec{
-			ArchiveLocation: v1alpha1.ArchiveLocation{URL: url, CredentialsSecret: "bucket"}, Recipients: []string{BackupRecipient},
+			URL: url, CredentialsSecret: "bucket", Recipients: []string{BackupRecipient},
 		}
 	})
 }
@@ -142,7 +142,7 @@ func (w *BackedUpCluster) Writer(context.Context, string) (progress.Status, erro
 // Deploy replaces the writer's pod by one of the Deployment's template.
 func (w *BackedUpCluster) Deploy() {
 	w.T.Helper()
-	pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: Namespace, Name: WriterName}}
+	pod := &corev1.Pod{Namespace: Namespace, Name: WriterName}
 	w.Must(client.IgnoreNotFound(w.API.Delete(w.T.Context(), pod)))
 	d := &appsv1.Deployment{}
 	if !w.Get(WriterName, d) || *d.Spec.Replicas == 0 {

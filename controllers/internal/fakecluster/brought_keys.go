@@ -7,7 +7,6 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/posnet/posnet/controllers"
 	"github.com/posnet/posnet/controllers/chainclient"
@@ -18,7 +17,7 @@ import (
 
 // bringKeys creates the Secret from which each new volume gets its keys.
 func (w *Cluster) bringKeys(name string, replicas int32) {
-	secret := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Name: name, Namespace: Namespace}, Data: map[string][]byte{}}
+	secret := &corev1.Secret{Name: name, Namespace: Namespace, Data: map[string][]byte{}}
 	w.Brought = map[int32]Disk{}
 	for ordinal := range replicas {
 		d := w.NewDisk()

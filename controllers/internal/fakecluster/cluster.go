@@ -198,9 +198,9 @@ func New(t *testing.T, spec string) *Cluster {
 		WithIndex(&corev1.Event{}, "involvedObject.uid", func(o client.Object) []string {
 			return []string{string(o.(*corev1.Event).InvolvedObject.UID)}
 		}).Build()
-	n := &v1alpha1.PoSNetwork{ObjectMeta: metav1.ObjectMeta{
+	n := &v1alpha1.PoSNetwork{
 		Name: Name, Namespace: Namespace, UID: w.UID(), Generation: 1, CreationTimestamp: metav1.NewTime(w.Clock),
-	}}
+	}
 	if err := yaml.UnmarshalStrict([]byte(spec), &n.Spec); err != nil {
 		t.Fatalf("read the spec of the test: %v", err)
 	}
@@ -321,7 +321,7 @@ func (w *Cluster) Hooks() interceptor.Funcs {
 	}
 }
 
-var Request = reconcile.Request{NamespacedName: types.NamespacedName{Namespace: Namespace, Name: Name}}
+var Request = reconcile.Request{Namespace: Namespace, Name: Name}
 
 // Reconcile runs one reconcile; its error is returned, for tests that cause one.
 func (w *Cluster) Reconcile(r *controllers.Reconciler) error {

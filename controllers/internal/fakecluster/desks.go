@@ -31,8 +31,8 @@ func NewServingDesk(t *testing.T, more string) DeskCluster {
 	w.WantDesks(v1alpha1.ReasonFailing, "ConfigMap payees does not exist")
 
 	w.Must(w.API.Create(t.Context(), &corev1.ConfigMap{
-		ObjectMeta: metav1.ObjectMeta{Namespace: Namespace, Name: "payees"},
-		Data:       map[string]string{v1alpha1.AddressBookKey: "name,address\n"},
+		Namespace: Namespace, Name: "payees",
+		Data: map[string]string{v1alpha1.AddressBookKey: "name,address\n"},
 	}))
 	w.Settle()
 	w.WantDesks(v1alpha1.ReasonReady, "")

@@ -111,7 +111,7 @@ func (w *Cluster) revision(s *appsv1.StatefulSet) string {
 	name := Name + "-" + chain.Sum(data).String()[:10]
 	if !w.Get(name, &appsv1.ControllerRevision{}) {
 		w.Must(w.API.Create(w.T.Context(), &appsv1.ControllerRevision{
-			ObjectMeta: metav1.ObjectMeta{Name: name, Namespace: Namespace}, Data: runtime.RawExtension{Raw: data},
+			Name: name, Namespace: Namespace, Data: runtime.RawExtension{Raw: data},
 		}))
 	}
 	return name
@@ -122,7 +122,7 @@ func (w *Cluster) Warn(about types.UID, reason, message string) {
 	w.T.Helper()
 	w.Next++
 	w.Must(w.API.Create(w.T.Context(), &corev1.Event{
-		ObjectMeta:     metav1.ObjectMeta{Name: fmt.Sprintf("event-%d", w.Next), Namespace: Namespace},
+		Name: fmt.Sprintf("event-%d", w.Next), Namespace: Namespace,
 		InvolvedObject: corev1.ObjectReference{UID: about}, Type: corev1.EventTypeWarning, Reason: reason, Message: message, LastTimestamp: metav1.NewTime(w.Clock),
 	}))
 }
@@ -194,11 +194,9 @@ func (w *Cluster) startPod(s *appsv1.StatefulSet, ordinal int32) {
 	w.Next++
 	yes := true
 	pod := &corev1.Pod{
-		ObjectMeta: metav1.ObjectMeta{
-			Name: desired.PodName(Name, ordinal), Namespace: Namespace, UID: w.UID(), Labels: map[string]string{},
-			OwnerReferences: []metav1.OwnerReference{{APIVersion: "apps/v1", Kind: "StatefulSet", Name: s.Name, UID: s.UID, Controller: &yes}},
-		},
-		Spec: s.Spec.Template.Spec,
+		Name: desired.PodName(Name, ordinal), Namespace: Namespace, UID: w.UID(), Labels: map[string]string{},
+		OwnerReferences: []metav1.OwnerReference{{APIVersion: "apps/v1", Kind: "StatefulSet", Name: s.Name, UID: s.UID, Controller: &yes}},
+		Spec:            s.Spec.Template.Spec,
 		Status: corev1.PodStatus{
 			Phase: corev1.PodRunning, PodIP: fmt.Sprintf("10.0.%d.%d", w.Next/256, w.Next%256),
 		},
@@ -207,9 +205,7 @@ func (w *Cluster) startPod(s *appsv1.StatefulSet, ordinal int32) {
 	if !w.Unplaced[ordinal] {
 		pod.Spec.NodeName = fmt.Sprintf("machine-%d", ordinal)
 	}
-	for k, v := range s.Spec.Template.Labels {
-		pod.Labels[k] = v
-	}
+	maps.Copy(pod.Labels, s.Spec.Template.Labels)
 	pod.Labels[appsv1.ControllerRevisionHashLabelKey] = s.Status.UpdateRevision
 	w.Must(w.API.Create(ctx, pod))
 	// A pod that starts sees the ConfigMap as it is now; one that runs, when it is annotated.

@@ -104,7 +104,7 @@ func (w *Cluster) Invite(g *chain.Genesis, trusted, peers string) *corev1.Config
 
 func (w *Cluster) ApplyConfigMap(name string, data map[string]string) *corev1.ConfigMap {
 	w.T.Helper()
-	c := &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Name: name, Namespace: Namespace}}
+	c := &corev1.ConfigMap{Name: name, Namespace: Namespace}
 	if w.Get(name, c) {
 		c.Data = data
 		w.Must(w.API.Update(w.T.Context(), c))

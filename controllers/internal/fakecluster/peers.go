@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/posnet/posnet/controllers/chainclient"
 )
@@ -35,8 +34,8 @@ func (w *Cluster) Peers(_ context.Context, host, _ string) (peers chainclient.Pe
 func (w *Cluster) AddMachines(zones ...string) {
 	w.T.Helper()
 	for i, zone := range zones {
-		w.Must(w.API.Create(w.T.Context(), &corev1.Node{ObjectMeta: metav1.ObjectMeta{
+		w.Must(w.API.Create(w.T.Context(), &corev1.Node{
 			Name: "machine-" + string(rune('0'+i)), Labels: map[string]string{corev1.LabelTopologyZone: zone},
-		}}))
+		}))
 	}
 }

@@ -3,6 +3,7 @@ package fakecluster
 import (
 	"context"
 	"errors"
+	"maps"
 	"slices"
 	"strings"
 	"testing"
@@ -110,9 +111,7 @@ func ContainerOf(pod *corev1.PodSpec, name string) *corev1.Container {
 // Adjust changes an object as Kyverno, Autopilot and a mesh together would. A second call changes nothing.
 func Adjust(object client.Object) {
 	labels := map[string]string{"cost-center": "7"}
-	for key, value := range object.GetLabels() {
-		labels[key] = value
-	}
+	maps.Copy(labels, object.GetLabels())
 	object.SetLabels(labels)
 
 	switch typed := object.(type) {

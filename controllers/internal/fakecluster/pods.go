@@ -8,7 +8,6 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -33,7 +32,7 @@ func (w *Cluster) WantSamePods(before []types.UID) {
 func (w *Cluster) KillPod(ordinal int32) {
 	w.T.Helper()
 	w.Must(client.IgnoreNotFound(w.API.Delete(w.T.Context(), &corev1.Pod{
-		ObjectMeta: metav1.ObjectMeta{Name: desired.PodName(Name, ordinal), Namespace: Namespace},
+		Name: desired.PodName(Name, ordinal), Namespace: Namespace,
 	})))
 }
 
@@ -76,7 +75,7 @@ func (w *Cluster) LimitMemory(limit string) {
 		}
 		return memory
 	}
-	quota := &corev1.ResourceQuota{ObjectMeta: metav1.ObjectMeta{Namespace: Namespace, Name: "team"}}
+	quota := &corev1.ResourceQuota{Namespace: Namespace, Name: "team"}
 	if !w.Get(quota.Name, quota) {
 		w.Must(w.API.Create(w.T.Context(), quota))
 	}

@@ -46,7 +46,7 @@ func LostClusterOf(t *testing.T, old *Recoverable, spec string) *Restorable {
 	t.Helper()
 	w := RestorableOf(&Recoverable{Cluster: New(t, spec)}, old)
 	w.Ledger = old.Ledger
-	w.Must(w.API.Create(t.Context(), &corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{Namespace: Namespace, Name: "books"}}))
+	w.Must(w.API.Create(t.Context(), &corev1.PersistentVolumeClaim{Namespace: Namespace, Name: "books"}))
 	w.SetRestore(w.ChainGenesis.Hash().String())
 	return w
 }
@@ -65,7 +65,7 @@ func (w *Restorable) RestartOperator() {
 
 func (w *Restorable) SetRestore(genesisHash string) {
 	w.Edit(func(n *v1alpha1.PoSNetwork) {
-		n.Spec.Restore = &v1alpha1.RestoreSpec{ArchiveLocation: v1alpha1.ArchiveLocation{ClaimName: "books"}, GenesisHash: genesisHash}
+		n.Spec.Restore = &v1alpha1.RestoreSpec{ClaimName: "books", GenesisHash: genesisHash}
 	})
 }
 
@@ -168,13 +168,13 @@ func (w *Restorable) AdoptHeirs(skip uint64) {
 func (w *Restorable) PutBack(name, key, value string) {
 	w.T.Helper()
 	w.Must(w.API.Create(w.T.Context(), &corev1.Secret{
-		ObjectMeta: metav1.ObjectMeta{Name: name, Namespace: Namespace, Labels: desired.Labels(Name)},
-		Data:       map[string][]byte{key: []byte(value)},
+		Name: name, Namespace: Namespace, Labels: desired.Labels(Name),
+		Data: map[string][]byte{key: []byte(value)},
 	}))
 }
 
 func (w *Restorable) DeleteRestoreSecret() {
-	w.Must(w.API.Delete(w.T.Context(), &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Name: "demo-restore", Namespace: Namespace}}))
+	w.Must(w.API.Delete(w.T.Context(), &corev1.Secret{Name: "demo-restore", Namespace: Namespace}))
 }
 
 func (w *Restorable) AnnotateOpen(fingerprint string) {

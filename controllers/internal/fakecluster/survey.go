@@ -5,7 +5,6 @@ import (
 	"testing"
 
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/posnet/posnet/api/v1alpha1"
@@ -27,9 +26,9 @@ func NewSurveyedCluster(t *testing.T, otherChains string, survey *corev1.Contain
 
 func (w *Cluster) DeclareSurveyedBackup(otherChains string, survey *corev1.ContainerState) {
 	w.Survey = survey
-	claim := &corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{Namespace: Namespace, Name: "books"}}
+	claim := &corev1.PersistentVolumeClaim{Namespace: Namespace, Name: "books"}
 	w.Must(client.IgnoreAlreadyExists(w.API.Create(w.T.Context(), claim)))
 	w.Edit(func(n *v1alpha1.PoSNetwork) {
-		n.Spec.Backup = &v1alpha1.BackupSpec{ArchiveLocation: v1alpha1.ArchiveLocation{ClaimName: "books"}, OtherChains: otherChains}
+		n.Spec.Backup = &v1alpha1.BackupSpec{ClaimName: "books", OtherChains: otherChains}
 	})
 }

@@ -11,7 +11,6 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers"
@@ -78,8 +77,8 @@ func (w *TLSCluster) Issue(notAfter time.Time) []byte {
 	ca := tlstest.NewAuthority(w.T)
 	c := tlstest.New(w.T, tlstest.Options{Issuer: ca, Host: "demo-api.default.svc", NotAfter: notAfter})
 	secret := &corev1.Secret{
-		ObjectMeta: metav1.ObjectMeta{Name: "tls", Namespace: Namespace},
-		Data:       map[string][]byte{"tls.crt": c.Chain, "tls.key": c.Key, "ca.crt": ca.Chain},
+		Name: "tls", Namespace: Namespace,
+		Data: map[string][]byte{"tls.crt": c.Chain, "tls.key": c.Key, "ca.crt": ca.Chain},
 	}
 	if w.Get("tls", &corev1.Secret{}) {
 		w.DeleteObject("tls", &corev1.Secret{})

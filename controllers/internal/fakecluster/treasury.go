@@ -5,7 +5,6 @@ import (
 	"testing"
 
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/posnet/posnet/controllers"
@@ -55,8 +54,8 @@ func (w *Cluster) StoredTreasuryKey() keys.PrivateKey {
 func (w *Cluster) StoreTreasuryKey(key keys.PrivateKey, address string) {
 	w.T.Helper()
 	next := &corev1.Secret{
-		ObjectMeta: metav1.ObjectMeta{Name: desired.TreasuryName(Name), Namespace: Namespace},
-		Data:       map[string][]byte{desired.AccountKey: keys.MarshalPrivatePEM(key)},
+		Name: desired.TreasuryName(Name), Namespace: Namespace,
+		Data: map[string][]byte{desired.AccountKey: keys.MarshalPrivatePEM(key)},
 	}
 	if address != "" {
 		next.Data[desired.AddressKey] = []byte(address)

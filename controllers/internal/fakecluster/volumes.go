@@ -3,7 +3,6 @@ package fakecluster
 import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/posnet/posnet/controllers/desired"
 )
@@ -36,7 +35,7 @@ func (w *Cluster) AddLocalVolume(ordinal int32, reclaim corev1.PersistentVolumeR
 		Key: corev1.LabelHostname, Operator: corev1.NodeSelectorOpIn, Values: []string{pod.Spec.NodeName},
 	}
 	volume := &corev1.PersistentVolume{
-		ObjectMeta: metav1.ObjectMeta{Name: "pv-" + c.Name},
+		Name: "pv-" + c.Name,
 		Spec: corev1.PersistentVolumeSpec{
 			PersistentVolumeReclaimPolicy: reclaim,
 			ClaimRef:                      &corev1.ObjectReference{Namespace: c.Namespace, Name: c.Name, UID: c.UID},
@@ -56,7 +55,7 @@ func (w *Cluster) AddLocalVolume(ordinal int32, reclaim corev1.PersistentVolumeR
 // UserClaim is a claim as a user writes it.
 func UserClaim(ordinal int32, size string) *corev1.PersistentVolumeClaim {
 	return &corev1.PersistentVolumeClaim{
-		ObjectMeta: metav1.ObjectMeta{Namespace: Namespace, Name: desired.ClaimName(Name, ordinal)},
+		Namespace: Namespace, Name: desired.ClaimName(Name, ordinal),
 		Spec: corev1.PersistentVolumeClaimSpec{
 			AccessModes: []corev1.PersistentVolumeAccessMode{corev1.ReadWriteOncePod},
 			Resources:   corev1.VolumeResourceRequirements{Requests: corev1.ResourceList{corev1.ResourceStorage: resource.MustParse(size)}},

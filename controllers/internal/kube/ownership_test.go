@@ -112,11 +112,13 @@ func TestAnObjectThatIsBeingDeletedIsWaitedFor(t *testing.T) {
 	t.Parallel()
 	w := fakecluster.New(t, `{}`)
 	yes := true
-	old := &corev1.Service{ObjectMeta: metav1.ObjectMeta{
+	old := &corev1.Service{
 		Name: desired.APIServiceName(fakecluster.Name), Namespace: fakecluster.Namespace, Finalizers: []string{"example.com/cloud-cleanup"},
-		OwnerReferences: []metav1.OwnerReference{{APIVersion: v1alpha1.GroupVersion.String(), Kind: "PoSNetwork", Name: fakecluster.Name,
-			UID: "earlier", Controller: &yes}},
-	}}
+		OwnerReferences: []metav1.OwnerReference{{
+			APIVersion: v1alpha1.GroupVersion.String(), Kind: "PoSNetwork", Name: fakecluster.Name,
+			UID: "earlier", Controller: &yes,
+		}},
+	}
 	w.Must(w.API.Create(t.Context(), old))
 	w.Must(w.API.Delete(t.Context(), old))
 	r := w.Operator()
@@ -136,7 +138,7 @@ func TestAnObjectThatIsBeingDeletedIsWaitedFor(t *testing.T) {
 func TestAnObjectOfAnotherOwnerIsLeftAlone(t *testing.T) {
 	t.Parallel()
 	w := fakecluster.New(t, `{}`)
-	theirs := &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Name: desired.LiveName(fakecluster.Name), Namespace: fakecluster.Namespace},
+	theirs := &corev1.ConfigMap{Name: desired.LiveName(fakecluster.Name), Namespace: fakecluster.Namespace,
 		Data: map[string]string{"a": "b"}}
 	w.Must(w.API.Create(t.Context(), theirs))
 	r := w.Operator()

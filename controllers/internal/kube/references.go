@@ -43,7 +43,7 @@ func (k *Objects) Resolve(ctx context.Context, ref preflight.Reference) (preflig
 		return preflight.Object{Exists: exists}, err
 	}
 
-	class := &metav1.PartialObjectMetadata{TypeMeta: metav1.TypeMeta{APIVersion: classVersions[ref.Kind], Kind: ref.Kind}}
+	class := &metav1.PartialObjectMetadata{APIVersion: classVersions[ref.Kind], Kind: ref.Kind}
 	err := k.APIReader.Get(ctx, client.ObjectKey{Name: ref.Name}, class)
 	if apierrors.IsForbidden(err) { // an operator that is limited to namespaces cannot check it
 		return preflight.Object{Exists: true}, nil

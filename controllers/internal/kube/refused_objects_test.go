@@ -212,8 +212,8 @@ func TestTheFirstPodWaitsOnlyForObjectsThatItNeeds(t *testing.T) {
 func TestNoPodIsReplacedWhileItsSuccessorWouldLackAnObject(t *testing.T) {
 	t.Parallel()
 	for resource, object := range map[string]client.Object{
-		"serviceaccounts": &corev1.ServiceAccount{ObjectMeta: metav1.ObjectMeta{Name: fakecluster.Name}},
-		"secrets":         &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Name: desired.CeremonyName(fakecluster.Name)}},
+		"serviceaccounts": &corev1.ServiceAccount{Name: fakecluster.Name},
+		"secrets":         &corev1.Secret{Name: desired.CeremonyName(fakecluster.Name)},
 	} {
 		t.Run(resource, func(t *testing.T) {
 			t.Parallel()

@@ -30,7 +30,7 @@ func TestAClaimForExistingDataLosesNoStake(t *testing.T) {
 		"a snapshot":               {spec: corev1.PersistentVolumeClaimSpec{DataSource: &corev1.TypedLocalObjectReference{}}},
 		"keys that a Secret holds": {keys: &v1alpha1.SecretRef{}},
 	} {
-		n := &v1alpha1.PoSNetwork{ObjectMeta: metav1.ObjectMeta{Name: "demo"}}
+		n := &v1alpha1.PoSNetwork{Name: "demo"}
 		n.Spec.Validators.KeysSecretRef = c.keys
 		meta := metav1.ObjectMeta{Name: desired.ClaimName("demo", 0), UID: "new", Annotations: c.annotations}
 		cluster := &view.Cluster{Network: n, Claims: []*corev1.PersistentVolumeClaim{{ObjectMeta: meta, Spec: c.spec}}}

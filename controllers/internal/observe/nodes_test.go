@@ -4,7 +4,6 @@ import (
 	"testing"
 
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client/fake"
 
 	"github.com/posnet/posnet/api/v1alpha1"
@@ -18,7 +17,7 @@ func TestTheOperatorSendsTheFirstTokenThatIsNeitherCommentedOutNorReadOnly(t *te
 	const want = "kept-0123456789abcdef"
 	const file = "\ufeff#old-0123456789abcdef\r\naudit-0123456789abcdef audit read-only\r\n" + want + " operator\r\n"
 	n := &v1alpha1.PoSNetwork{Spec: v1alpha1.PoSNetworkSpec{API: v1alpha1.APISpec{TokenSecret: "tokens"}}}
-	secret := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Name: "tokens"}, Data: map[string][]byte{desired.TokenKey: []byte(file)}}
+	secret := &corev1.Secret{Name: "tokens", Data: map[string][]byte{desired.TokenKey: []byte(file)}}
 	r := &Reader{Objects: &kube.Objects{Network: n, APIReader: fake.NewFakeClient(secret)}}
 	o := &view.Observation{Network: n, Pods: []*view.Pod{{Pod: &corev1.Pod{}}}}
 

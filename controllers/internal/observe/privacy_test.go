@@ -236,8 +236,8 @@ func TestEachPodIsSentTheTokenThatItMounts(t *testing.T) {
 	w.UntilReady(r)
 
 	tokens := &corev1.Secret{
-		ObjectMeta: metav1.ObjectMeta{Namespace: fakecluster.Namespace, Name: "tokens"},
-		Data:       map[string][]byte{desired.TokenKey: []byte("first-0123456789abcdef")},
+		Namespace: fakecluster.Namespace, Name: "tokens",
+		Data: map[string][]byte{desired.TokenKey: []byte("first-0123456789abcdef")},
 	}
 	w.Must(w.API.Create(t.Context(), tokens))
 	w.Edit(func(n *v1alpha1.PoSNetwork) { n.Spec.API.TokenSecret = tokens.Name })
@@ -291,8 +291,8 @@ func TestARolloutWaitsUntilOnePodAcceptsItsToken(t *testing.T) {
 	r, nodes := w.PrivateOperator()
 	w.UntilReady(r)
 	w.Must(w.API.Create(t.Context(), &corev1.Secret{
-		ObjectMeta: metav1.ObjectMeta{Namespace: fakecluster.Namespace, Name: "tokens"},
-		Data:       map[string][]byte{desired.TokenKey: []byte("other-0123456789abcdef")},
+		Namespace: fakecluster.Namespace, Name: "tokens",
+		Data: map[string][]byte{desired.TokenKey: []byte("other-0123456789abcdef")},
 	}))
 
 	lockOut(w, r, nodes)

@@ -34,7 +34,7 @@ func healthyNetwork(t *testing.T) (Input, cluster) {
 	config := desired.Objects(desired.Input{Network: n})[1].(*corev1.ConfigMap)
 	pod := &set.Spec.Template.Spec
 	pod.Containers[0].Env = append(pod.Containers[0].Env, corev1.EnvVar{ValueFrom: &corev1.EnvVarSource{
-		SecretKeyRef: &corev1.SecretKeySelector{LocalObjectReference: corev1.LocalObjectReference{Name: "env"}, Key: "proxy"},
+		SecretKeyRef: &corev1.SecretKeySelector{Name: "env", Key: "proxy"},
 	}})
 
 	key := keys.FromSeed(chain.Hash{1})

@@ -111,7 +111,7 @@ func TestARehearsalReachesNothingAndNeverBecomesReal(t *testing.T) {
 	wantIsolated(w, "without spec.restore")
 
 	w.Must(w.API.Delete(t.Context(), &corev1.ConfigMap{
-		ObjectMeta: metav1.ObjectMeta{Name: desired.GenesisName(fakecluster.Name), Namespace: fakecluster.Namespace},
+		Name: desired.GenesisName(fakecluster.Name), Namespace: fakecluster.Namespace,
 	}))
 	w.Recreate("")
 	w.Run(4, time.Second)

@@ -187,7 +187,7 @@ func TestAnOperatorKilledAfterEveryCallStakesOnce(t *testing.T) {
 			_ = w.Reconcile(w.Operator())
 			_ = w.Reconcile(w.Operator()) // a second one that does not see the first
 			w.Kubernetes()
-			for _, stake := range strings.Fields(w.Stakes()) {
+			for stake := range strings.FieldsSeq(w.Stakes()) {
 				if stake != "-" && stake != "1000" {
 					t.Fatalf("killed at call %d: the stakes are %s", at, w.Stakes())
 				}

@@ -41,7 +41,7 @@ func (in *Input) ownName() string {
 
 // emptyCopy inherits nothing from spec.metadata, whose annotations could have another controller spread the Secret.
 func (in *Input) emptyCopy(namespace string) *corev1.Secret {
-	return &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: in.ownName()}}
+	return &corev1.Secret{Namespace: namespace, Name: in.ownName()}
 }
 
 // setKey gives a copy the key of the original, and nothing else of its data.

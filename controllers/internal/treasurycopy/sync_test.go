@@ -66,7 +66,7 @@ func (c *copyingCluster) settle() {
 // setClaimRef changes a volume, which is created if it is missing.
 func (c *copyingCluster) setClaimRef(name string, ref corev1.ObjectReference, phase corev1.PersistentVolumePhase) {
 	c.T.Helper()
-	volume := &corev1.PersistentVolume{ObjectMeta: metav1.ObjectMeta{Name: name}}
+	volume := &corev1.PersistentVolume{Name: name}
 	if c.API.Get(c.T.Context(), client.ObjectKey{Name: name}, volume) != nil {
 		volume.UID, volume.Spec.PersistentVolumeReclaimPolicy = c.UID(), fakecluster.DeletePolicy
 		c.Must(c.API.Create(c.T.Context(), volume))

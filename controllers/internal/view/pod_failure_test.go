@@ -13,7 +13,7 @@ func TestAPodThatIsNotReadyForMinutesIsExamined(t *testing.T) {
 	t.Parallel()
 	now := time.Now()
 	v := &Pod{Pod: &corev1.Pod{
-		ObjectMeta: metav1.ObjectMeta{Name: "web-2"},
+		Name: "web-2",
 		Status: corev1.PodStatus{Phase: corev1.PodRunning, PodIP: "10.0.0.7", Conditions: []corev1.PodCondition{
 			{Type: corev1.PodReady, Status: corev1.ConditionFalse, LastTransitionTime: metav1.NewTime(now.Add(-startTimeout))},
 		}},

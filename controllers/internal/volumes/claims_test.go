@@ -261,11 +261,9 @@ func TestClaimsMadeOfSnapshotsAreKept(t *testing.T) {
 	w := fakecluster.New(t, `{}`)
 	class := "snapshot.storage.k8s.io"
 	claim := &corev1.PersistentVolumeClaim{
-		ObjectMeta: metav1.ObjectMeta{
-			Name: desired.ClaimName(fakecluster.Name,
-				0), Namespace: fakecluster.Namespace, UID: "restored", CreationTimestamp: metav1.NewTime(w.Clock.Add(-time.Minute)),
-			Labels: desired.Labels(fakecluster.Name), Annotations: map[string]string{desired.AddressAnnotation: "pos1"},
-		},
+		Name: desired.ClaimName(fakecluster.Name,
+			0), Namespace: fakecluster.Namespace, UID: "restored", CreationTimestamp: metav1.NewTime(w.Clock.Add(-time.Minute)),
+		Labels: desired.Labels(fakecluster.Name), Annotations: map[string]string{desired.AddressAnnotation: "pos1"},
 		Spec:   corev1.PersistentVolumeClaimSpec{DataSource: &corev1.TypedLocalObjectReference{APIGroup: &class, Kind: "VolumeSnapshot", Name: "web-0"}},
 		Status: corev1.PersistentVolumeClaimStatus{Phase: corev1.ClaimPending}, // until its first pod is scheduled
 	}

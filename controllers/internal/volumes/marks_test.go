@@ -211,8 +211,10 @@ func TestOldVolumesStopNoMemberThatRunsOrIsOnItsLedger(t *testing.T) {
 	w.WantHealthy()
 
 	// Only the volumes, which have no marks, remember the chain.
-	w.Must(w.API.Delete(t.Context(), &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Namespace: fakecluster.Namespace,
-		Name: "demo-genesis"}}))
+	w.Must(w.API.Delete(t.Context(), &corev1.ConfigMap{
+		Namespace: fakecluster.Namespace,
+		Name:      "demo-genesis",
+	}))
 	n := w.Network()
 	n.Status = v1alpha1.PoSNetworkStatus{}
 	w.Must(w.API.Status().Update(t.Context(), n))

@@ -21,7 +21,7 @@ func putVolume(
 	name string, claim corev1.ObjectReference, policy corev1.PersistentVolumeReclaimPolicy, phase corev1.PersistentVolumePhase,
 ) {
 	w.T.Helper()
-	volume := &corev1.PersistentVolume{ObjectMeta: metav1.ObjectMeta{Name: name}}
+	volume := &corev1.PersistentVolume{Name: name}
 	w.Must(client.IgnoreNotFound(w.API.Delete(w.T.Context(), volume)))
 	volume.Spec = corev1.PersistentVolumeSpec{PersistentVolumeReclaimPolicy: policy, ClaimRef: &claim}
 	w.Must(w.API.Create(w.T.Context(), volume))
@@ -92,8 +92,10 @@ func TestAVolumeIsRetainedWhileOtherStepsAreBlockedButNotDuringAPause(t *testing
 	w.WantCondition(v1alpha1.ConditionStorageSynced, metav1.ConditionFalse, v1alpha1.ReasonStorageDiffers, "not applied yet")
 
 	w.DeleteClaimInUse(0)
-	w.Must(w.API.Delete(t.Context(), &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: fakecluster.Namespace,
-		Name: "demo-treasury"}}))
+	w.Must(w.API.Delete(t.Context(), &corev1.Secret{
+		Namespace: fakecluster.Namespace,
+		Name:      "demo-treasury",
+	}))
 	w.Edit(func(n *v1alpha1.PoSNetwork) { n.Spec.Paused = false })
 	w.RunFor(r, 2, time.Second)
 	w.WantPolicy(fakecluster.RetainPolicy, "data-demo-0")

@@ -133,7 +133,7 @@ func TestATerminatingPodIsReplacedOnlyWhenItsNodeIsGone(t *testing.T) {
 		t.Fatal("the validator is replaced while its machine may only be disconnected")
 	}
 
-	w.Must(w.API.Delete(t.Context(), &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: "machine-2"}}))
+	w.Must(w.API.Delete(t.Context(), &corev1.Node{Name: "machine-2"}))
 	w.Before = func(call string) error {
 		if call == "delete "+claim.Name {
 			return fakecluster.ErrDown

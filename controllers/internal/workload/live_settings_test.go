@@ -4,7 +4,6 @@ import (
 	"testing"
 
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -45,7 +44,7 @@ func TestAnUpgradeOfTheProtocolSetByHandStays(t *testing.T) {
 	w.StoreOldGenesis(2)
 	w.UntilReady(w.Operator())
 	patch := client.RawPatch(types.MergePatchType, []byte(`{"data":{"upgrade":"3@1000"}}`))
-	live := &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Name: desired.LiveName(fakecluster.Name), Namespace: fakecluster.Namespace}}
+	live := &corev1.ConfigMap{Name: desired.LiveName(fakecluster.Name), Namespace: fakecluster.Namespace}
 	w.Must(w.API.Patch(t.Context(), live, patch, client.FieldOwner("kubectl-patch")))
 	w.Edit(func(n *v1alpha1.PoSNetwork) { n.Spec.LogLevel = "debug" })
 	w.UntilReady(w.Operator())

@@ -8,7 +8,6 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	networkingv1 "k8s.io/api/networking/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/posnet/posnet/controllers/desired"
@@ -112,11 +111,11 @@ func (in *Input) remedyFor(o desired.Object) string {
 func (in *Input) unwantedObjects(wanted []desired.Object) []client.Object {
 	n := in.Network
 	optional := []client.Object{
-		&networkingv1.NetworkPolicy{ObjectMeta: metav1.ObjectMeta{Name: n.Name}},
-		&networkingv1.Ingress{ObjectMeta: metav1.ObjectMeta{Name: desired.APIServiceName(n.Name)}},
+		&networkingv1.NetworkPolicy{Name: n.Name},
+		&networkingv1.Ingress{Name: desired.APIServiceName(n.Name)},
 	}
 	if n.Spec.Join != nil && in.Genesis != nil {
-		optional = append(optional, &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Name: desired.IdentityName(n.Name)}})
+		optional = append(optional, &corev1.ConfigMap{Name: desired.IdentityName(n.Name)})
 	}
 	return slices.DeleteFunc(optional, func(object client.Object) bool {
 		return slices.ContainsFunc(wanted, func(one desired.Object) bool { return kube.ObjectName(one) == kube.ObjectName(object) })

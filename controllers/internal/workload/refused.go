@@ -111,8 +111,10 @@ func firstPod(set *appsv1.StatefulSet, uid types.UID) *corev1.Pod {
 		{APIVersion: set.APIVersion, Kind: set.Kind, Name: set.Name, UID: uid, Controller: new(true)},
 	}
 
-	data := corev1.Volume{Name: set.Spec.VolumeClaimTemplates[0].Name}
-	data.PersistentVolumeClaim = &corev1.PersistentVolumeClaimVolumeSource{ClaimName: desired.ClaimName(set.Name, 0)}
+	data := corev1.Volume{
+		Name:                  set.Spec.VolumeClaimTemplates[0].Name,
+		PersistentVolumeClaim: &corev1.PersistentVolumeClaimVolumeSource{ClaimName: desired.ClaimName(set.Name, 0)},
+	}
 	pod.Spec.Volumes = append(pod.Spec.Volumes, data)
 	return pod
 }

@@ -200,7 +200,7 @@ func (s *Syncer) evict(ctx context.Context, pod *corev1.Pod) error {
 	defer cancel()
 
 	return s.Objects.Writer("create-eviction", pod).SubResource("eviction").Create(ctx, pod, &policyv1.Eviction{
-		ObjectMeta:    metav1.ObjectMeta{Name: pod.Name, Namespace: pod.Namespace},
+		Name: pod.Name, Namespace: pod.Namespace,
 		DeleteOptions: &metav1.DeleteOptions{Preconditions: &metav1.Preconditions{UID: &pod.UID}},
 	})
 }

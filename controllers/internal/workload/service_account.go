@@ -7,7 +7,6 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/posnet/posnet/api/v1alpha1"
@@ -56,7 +55,7 @@ func (s *Syncer) RemoveServiceAccount(ctx context.Context, in *Input) error {
 			return nil
 		}
 	}
-	return s.Objects.Remove(ctx, &corev1.ServiceAccount{ObjectMeta: metav1.ObjectMeta{Name: n.Name}})
+	return s.Objects.Remove(ctx, &corev1.ServiceAccount{Name: n.Name})
 }
 
 // namedServiceAccounts lists those that a spec names anywhere.

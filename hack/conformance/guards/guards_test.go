@@ -13,7 +13,7 @@ func TestEveryRowFitsTheSource(t *testing.T) {
 
 func TestOnlyAFailedAssertionIsAKill(t *testing.T) {
 	t.Parallel()
-	r := row{scenario: "a case", removal: removal{client: "go"}}
+	r := row{scenario: "a case", client: "go"}
 	ended := func(message, result string) output {
 		return output("    names_test.go:7: " + message + "\n    --- " + result + ": TestScenarios/go/a_case (0.10s)\n")
 	}

@@ -59,8 +59,8 @@ func (c *Chain) State(h uint64) *State {
 	c.t.Helper()
 	at := c.heights[h]
 	s := &State{
-		State: wire.State{Height: h, Block: chain.Encode(at.block), Certificate: chain.Encode(at.certificate), Set: at.set.Encode()},
-		Seed:  c.heights[h-1].seed, Chunks: slices.Clone(at.chunks),
+		Height: h, Block: chain.Encode(at.block), Certificate: chain.Encode(at.certificate), Set: at.set.Encode(),
+		Seed: c.heights[h-1].seed, Chunks: slices.Clone(at.chunks),
 	}
 
 	history := &notary.History{First: 1, Recoveries: c.Recoveries, Read: func(h uint64) (*notary.Block, error) {

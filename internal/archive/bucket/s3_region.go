@@ -48,7 +48,7 @@ func (s *s3) useRegion(region string, dualStack bool) (*regionalClient, error) {
 	// minio-go sends a region that its table lacks to us-east-1. This setting is its only way to name another host of Amazon.
 	client.SetS3TransferAccelerate(s.amazonHost(region, dualStack))
 
-	regional := &regionalClient{Core: minio.Core{Client: client}, region: region, dualStack: dualStack}
+	regional := &regionalClient{Client: client, region: region, dualStack: dualStack}
 	s.client.Store(regional)
 	return regional, nil
 }

@@ -90,7 +90,7 @@ func (l *list) read(ctx context.Context, emit func(row) error) error {
 	if err := emit(row{kind: kindTotal, unit: assets.POS(), amounts: l.totalPOS}); err != nil {
 		return err
 	}
-	return emit(row{kind: kindSupply, unit: assets.POS(), amounts: amounts{balance: api.SignedUnits(l.system.Supply)}})
+	return emit(row{kind: kindSupply, unit: assets.POS(), balance: api.SignedUnits(l.system.Supply)})
 }
 
 // scan visits the records of one kind. Their keys come without the prefix.
@@ -189,8 +189,7 @@ func (l *list) visitHolding(key, value []byte) error {
 	}
 
 	account := chain.Address(key)
-	r := row{kind: kindAccount, account: &account, unit: unit, frozen: holding.Frozen}
-	r.balance = api.SignedUnits(holding.Amount)
+	r := row{kind: kindAccount, account: &account, unit: unit, frozen: holding.Frozen, balance: api.SignedUnits(holding.Amount)}
 	if account == asset.Issuer {
 		r.kind, r.balance = kindIssuer, -r.balance
 	}
@@ -210,7 +209,7 @@ func (l *list) visitAsset(key, _ []byte) error {
 	if err != nil {
 		return err
 	}
-	return l.emit(row{kind: kindTotal, unit: unit, amounts: amounts{balance: api.SignedUnits(outstanding.Amount)}})
+	return l.emit(row{kind: kindTotal, unit: unit, balance: api.SignedUnits(outstanding.Amount)})
 }
 
 func assetID(key []byte) chain.AssetID { return chain.AssetID(binary.BigEndian.Uint64(key)) }

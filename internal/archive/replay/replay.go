@@ -211,7 +211,7 @@ func newRun(cfg Config) *run {
 	if cfg.Before.Height > 0 {
 		cfg.Until = Point{Height: cfg.Before.Height - 1}
 	}
-	return &run{cfg: cfg, source: source{archive: cfg.Archive}}
+	return &run{cfg: cfg, archive: cfg.Archive}
 }
 
 // execute follows the survey.

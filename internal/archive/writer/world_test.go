@@ -325,7 +325,7 @@ func inWorld(t *testing.T, h *history, at uint64, nodes int, test func(*world)) 
 	t.Helper()
 	w := &world{history: h, bucket: &faultyBucket{Bucket: archivetest.NewBucket()}}
 	for i := range nodes {
-		n := &fakeNode{name: fmt.Sprint("n", i), behaviour: behaviour{history: h, first: 1, last: h.Height()}}
+		n := &fakeNode{name: fmt.Sprint("n", i), history: h, first: 1, last: h.Height()}
 		w.nodes = append(w.nodes, n)
 		w.cfg.Nodes = append(w.cfg.Nodes, n)
 	}

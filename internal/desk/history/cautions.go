@@ -102,7 +102,7 @@ func Duplicates(rows []Row, other chain.Hash, where string) Caution {
 }
 
 func cautionAbout(rows []Row, other chain.Hash, text string) Caution {
-	return Caution{Warning: review.Warning{Text: text, Rows: rangesOf(rows)}, Other: other}
+	return Caution{Text: text, Rows: rangesOf(rows), Other: other}
 }
 
 func rangesOf(rows []Row) review.RowRanges {

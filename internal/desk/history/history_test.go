@@ -59,7 +59,7 @@ func TestStoredRecordsKeepOpening(t *testing.T) {
 func paidRun(number, rows int) *Record {
 	id := chain.Sum(fmt.Append(nil, number))
 	r := &Record{
-		Record: store.Record{ID: id}, Name: fmt.Sprint("supplier-invoice-", number), Status: request.Final,
+		ID: id, Name: fmt.Sprint("supplier-invoice-", number), Status: request.Final,
 		Time: time.Unix(int64(number), 0), Deals: []Deal{{ID: id, Transaction: id, Status: request.Final}},
 	}
 	for row := range rows {

@@ -88,8 +88,8 @@ func (s *Summary) Payees() []Payee {
 // Summary returns that of the record.
 func (r *Record) Summary() *Summary {
 	s := &Summary{
-		Version: Version{ID: r.ID, Sender: r.Sender, Name: r.Name, Cancellation: r.Cancellation, Entered: r.Origin.Time},
-		Marks:   MarksOf(r.Record), Recorded: true,
+		ID: r.ID, Sender: r.Sender, Name: r.Name, Cancellation: r.Cancellation, Entered: r.Origin.Time,
+		Marks: MarksOf(r.Record), Recorded: true,
 		Kind: r.Kind, Status: r.Status, Lost: r.Lost, SupersededBy: r.SupersededBy, Time: r.Time,
 		since: r.Time, until: r.Time, losses: r.Seen(),
 	}

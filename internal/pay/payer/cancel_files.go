@@ -20,7 +20,7 @@ type Cancellation struct {
 // CancellationOf returns what cancels the payment or the run in some files, also if that is paid already. name is the
 // run's, or that of the only file. It uses the fee and the expiry of the terms. An error carries its outcome.
 func (e *Engine) CancellationOf(ctx context.Context, name string, files []*approval.File, terms Terms) (*Cancellation, error) {
-	c := e.newCall(Order{Terms: Terms{Fee: terms.Fee, Expiry: terms.Expiry}})
+	c := e.newCall(Order{Fee: terms.Fee, Expiry: terms.Expiry})
 	first, label := files[0], cmp.Or(name, "the request")
 	if err := c.checkChain(first, label); err != nil {
 		return nil, err

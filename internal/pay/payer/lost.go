@@ -122,7 +122,7 @@ func (e *Engine) FindLost(ctx context.Context, search LostSearch, warn func(stri
 	if len(search.Losses) == 0 {
 		return nil, true, nil
 	}
-	c := e.newCall(Order{Terms: Terms{Warn: warn}})
+	c := e.newCall(Order{Warn: warn})
 	c.losses = search.Losses
 
 	stored, unreadable := e.readOutbox()

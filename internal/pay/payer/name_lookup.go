@@ -101,7 +101,7 @@ func (j *journal) nameStatus(account chain.Address, name string) *NameStatus {
 
 // statusOf is [journal.nameStatus] for the name and the account of a record, which may be that of a run's deal.
 func (j *journal) statusOf(wanted *outbox.Ticket) *NameStatus {
-	s := &NameStatus{account: wanted.Account, claim: claim{name: wanted.Name}}
+	s := &NameStatus{account: wanted.Account, name: wanted.Name}
 	if j.box == nil || s.name == "" {
 		return s
 	}

@@ -3,6 +3,7 @@ package payer_test
 import (
 	"context"
 	"encoding/json"
+	"maps"
 	"net/http"
 	"net/http/httptest"
 	"strings"
@@ -165,9 +166,7 @@ func (d *desk) announceVersion3(then func()) {
 		status["protocol"] = api.Protocol{Version: 2, Known: 3, Upgrade: 1}
 		then()
 
-		for name, values := range answer.Header() {
-			w.Header()[name] = values
-		}
+		maps.Copy(w.Header(), answer.Header())
 		w.Header().Del("Content-Length")
 		_ = json.NewEncoder(w).Encode(status)
 	})

@@ -147,7 +147,7 @@ func (c *company) nameless(name string, rows []payroll.Row) *request.Request {
 func (c *company) single(name string, tx chain.Tx) *request.Request {
 	c.t.Helper()
 	tx.From = c.Acme.Address
-	r, err := request.Propose(c.t.Context(), c.engine, payer.Order{Name: name, Tx: tx, Terms: payer.Terms{Expiry: c.terms.Expiry}})
+	r, err := request.Propose(c.t.Context(), c.engine, payer.Order{Name: name, Tx: tx, Expiry: c.terms.Expiry})
 	c.must(err)
 	return r
 }

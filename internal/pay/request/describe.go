@@ -156,10 +156,7 @@ func (d *Description) addRows(ctx context.Context, assets *amounts.Catalog, deal
 			}
 			d.Totals[totals[from]].Amount += api.Units(p.Amount)
 
-			part := review.Part{
-				From: p.From, To: p.To, Asset: asset.Name, Amount: api.Units(p.Amount),
-				Text: string(p.Memo),
-			}
+			part := review.Part{From: p.From, To: p.To, Asset: asset.Name, Amount: api.Units(p.Amount), Text: string(p.Memo)}
 			if !utf8.Valid(p.Memo) {
 				part.Hex = hex.EncodeToString(p.Memo)
 			}

@@ -14,7 +14,6 @@ import (
 	"github.com/posnet/posnet/internal/pay/payroll"
 	"github.com/posnet/posnet/internal/pay/request"
 	"github.com/posnet/posnet/node/approval"
-	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/settlement"
 )
 
@@ -135,7 +134,7 @@ func TestAKeyThatIsReplacedMidwayStopsTheRunUntilAnotherApproves(t *testing.T) {
 	}
 	c.is(r, request.Incomplete, 100)
 
-	void := request.Approval{Signer: chain.Signer{Account: c.Acme.Address, Key: c.Alice.Address}, Void: true}
+	void := request.Approval{Account: c.Acme.Address, Key: c.Alice.Address, Void: true}
 	if approvals := c.open(r).Approvals; !slices.Contains(approvals, void) {
 		t.Errorf("the approvals are %v, want that of Alice to be void", approvals)
 	}

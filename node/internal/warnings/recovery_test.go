@@ -16,7 +16,7 @@ func TestAPendingRecoverySaysWhatItWaitsFor(t *testing.T) {
 	t.Parallel()
 	set := validators(t, 2)
 	self, other := set.At(0).Address, set.At(1).Address
-	record := &recovery.Record{Recovery: chain.Recovery{Height: 13}, ID: chain.Hash{7}, Set: set}
+	record := &recovery.Record{Height: 13, ID: chain.Hash{7}, Set: set}
 	for _, c := range []struct {
 		height  uint64
 		waiting []chain.Address

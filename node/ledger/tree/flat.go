@@ -155,7 +155,7 @@ const maxSpare = 1 << 17
 // recycle keeps the memory of a committed delta for the next one.
 func (f *Flat) recycle(d *Delta) {
 	f.spare = Delta{
-		arrays:     arrays{forks: d.forks.emptied(maxSpare), leaves: d.leaves.emptied(maxSpare / 4)},
+		forks: d.forks.emptied(maxSpare), leaves: d.leaves.emptied(maxSpare / 4),
 		forkWrites: d.forkWrites[:0],
 		leafWrites: d.leafWrites[:0],
 		freed:      d.freed[:0],

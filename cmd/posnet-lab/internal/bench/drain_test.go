@@ -174,7 +174,7 @@ func TestLoadExplainsWhyMoreIsFinalThanWasTaken(t *testing.T) {
 	t.Parallel()
 	for final, explained := range map[uint64]bool{9: false, 10: false, 11: true} {
 		var out bytes.Buffer
-		if err := cli.Render(&out, "table", &loadResult{Submitted: 10, period: period{Final: final}}, showLoad); err != nil {
+		if err := cli.Render(&out, "table", &loadResult{Submitted: 10, Final: final}, showLoad); err != nil {
 			t.Fatal(err)
 		}
 		if strings.Contains(out.String(), "before the counting began") != explained {

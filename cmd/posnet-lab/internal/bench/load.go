@@ -32,7 +32,7 @@ type load struct {
 }
 
 func newLoadCommand(t *targets) *cobra.Command {
-	l := &load{sender: sender{targets: t}}
+	l := &load{targets: t}
 	cmd := &cobra.Command{
 		Use:   "load",
 		Short: "Measure transfers per second",

@@ -209,7 +209,7 @@ func TestStreamsKeepTheOrderOfNonces(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	c := &accountSet{payer: payer{key: key, account: &api.Account{NextNonce: 1}}}
+	c := &accountSet{key: key, account: &api.Account{NextNonce: 1}}
 	c.derive(7)
 	s := newTxQueue(c, 3, 5)
 	s.signAhead(t.Context(), 60, cli.NewProgress(io.Discard, true))

@@ -33,7 +33,7 @@ type overload struct {
 }
 
 func newOverloadCommand(t *targets) *cobra.Command {
-	o := &overload{load: load{sender: sender{targets: t}}}
+	o := &overload{targets: t}
 	cmd := &cobra.Command{
 		Use:   "overload",
 		Short: "Measure a network at three times its peak load",

@@ -86,7 +86,9 @@ func TestRoomOfTheDisk(t *testing.T) {
 	// A running node knows better.
 	_, peer, _ := cfg.KeyFiles()
 	soon := uint64(3600)
-	n := serve(t, cfg.APIPort, &fakeNode{Node: api.Node{PeerID: idOf(t, peer), Disk: &api.Disk{UsedBytes: 5 << 30, FreeBytes: 5 << 30, SizeBytes: 10 << 30}}})
+	n := serve(t, cfg.APIPort, &fakeNode{
+		PeerID: idOf(t, peer), Disk: &api.Disk{UsedBytes: 5 << 30, FreeBytes: 5 << 30, SizeBytes: 10 << 30},
+	})
 	expect(t, checkRoom, m, cfg, OK, "5.0 GiB used of 10 GiB")
 	n.Disk.FullInSeconds = &soon
 	expect(t, checkRoom, m, cfg, Warning, "full in 1h")

@@ -14,7 +14,6 @@ import (
 	"testing"
 
 	"github.com/posnet/posnet/node"
-	"github.com/posnet/posnet/node/httpapi/api"
 )
 
 func TestWhatHangsIsGivenUp(t *testing.T) {
@@ -62,7 +61,7 @@ func TestOpenFilesAreThoseOfTheNode(t *testing.T) {
 func metrics(t *testing.T, cfg *node.Config, text string) {
 	t.Helper()
 	_, peer, _ := cfg.KeyFiles()
-	serve(t, cfg.APIPort, &fakeNode{Node: api.Node{PeerID: idOf(t, peer)}})
+	serve(t, cfg.APIPort, &fakeNode{PeerID: idOf(t, peer)})
 	web := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { _, _ = fmt.Fprint(w, text) }))
 	t.Cleanup(web.Close)
 	cfg.PrivatePort = web.Listener.Addr().(*net.TCPAddr).Port

@@ -32,7 +32,7 @@ func TestPortsAreFreeBeforeARunAndAnsweredDuringOne(t *testing.T) {
 	expect(t, checkPorts, m, cfg, Fault, "address already in use")
 
 	_, peer, _ := cfg.KeyFiles()
-	serve(t, cfg.APIPort, &fakeNode{Node: api.Node{PeerID: idOf(t, peer), State: "Running", Height: 7, P2pPort: cfg.PeerPort}})
+	serve(t, cfg.APIPort, &fakeNode{PeerID: idOf(t, peer), State: "Running", Height: 7, P2pPort: cfg.PeerPort})
 	expect(t, checkNode, m, cfg, OK, "it runs, height 7")
 	expect(t, checkPorts, m, cfg, Fault, "metrics at port "+strconv.Itoa(cfg.PrivatePort)+": connection refused")
 	cfg.PrivatePort = -1
@@ -42,7 +42,7 @@ func TestPortsAreFreeBeforeARunAndAnsweredDuringOne(t *testing.T) {
 func TestAPortOfAnotherNodeIsAFault(t *testing.T) {
 	t.Parallel()
 	m, cfg := newMachine(), newConfig(t)
-	other := serve(t, cfg.APIPort, &fakeNode{Node: api.Node{Address: chain.Address{9}}})
+	other := serve(t, cfg.APIPort, &fakeNode{Address: chain.Address{9}})
 	expect(t, checkPorts, m, cfg, Fault, other.Address.String())
 	expect(t, checkNode, m, cfg, OK, "none runs")
 }
@@ -51,7 +51,7 @@ func TestANodeThatTakesNoPartSaysWhy(t *testing.T) {
 	t.Parallel()
 	m, cfg := newMachine(), newConfig(t)
 	_, peer, _ := cfg.KeyFiles()
-	n := serve(t, cfg.APIPort, &fakeNode{Node: api.Node{PeerID: idOf(t, peer), State: "Running", Reason: "DiskFull", Message: "no room"}})
+	n := serve(t, cfg.APIPort, &fakeNode{PeerID: idOf(t, peer), State: "Running", Reason: "DiskFull", Message: "no room"})
 	expect(t, checkNode, m, cfg, Warning, "DiskFull: no room")
 	n.Reason, n.Warnings = "", api.Warnings{{Reason: "ChainHalted", Message: "block 1 is due since noon"}}
 	expect(t, checkNode, m, cfg, Warning, "block 1 is due since noon")
@@ -67,9 +67,11 @@ func TestARepairNeedsAnotherNodeWithTheChain(t *testing.T) {
 		t.Errorf("a node that does not run: %v", err)
 	}
 	_, peer, _ := cfg.KeyFiles()
-	serve(t, cfg.APIPort, &fakeNode{Node: api.Node{PeerID: idOf(t, peer), State: "Starting", Reason: node.ReasonDataDamaged, Message: "db is damaged", GenesisHash: "a"}})
+	serve(t, cfg.APIPort, &fakeNode{
+		PeerID: idOf(t, peer), State: "Starting", Reason: node.ReasonDataDamaged, Message: "db is damaged", GenesisHash: "a",
+	})
 	expect(t, checkNode, m, cfg, Fault, "db is damaged")
-	other := serve(t, second.APIPort, &fakeNode{Node: api.Node{GenesisHash: "a"}})
+	other := serve(t, second.APIPort, &fakeNode{GenesisHash: "a"})
 	cfg.Peers = []string{other.address()}
 	if err := repair(); err == nil || !strings.Contains(err.Error(), "nothing was changed") {
 		t.Errorf("the other node has no block, too: %v", err)
@@ -93,8 +95,8 @@ func TestEachFamilyOfAddressesIsTried(t *testing.T) {
 	expect(t, checkAddresses, m, cfg, OK, "127.0.0.1, ::1")
 
 	_, peer, _ := cfg.KeyFiles()
-	n := serve(t, cfg.APIPort, &fakeNode{Node: api.Node{PeerID: idOf(t, peer)}}) // over IPv4 only
-	n.ListenPort, n.P2pPort = n.P2pPort, process.Ports(t, 1)                     // it announces another port
+	n := serve(t, cfg.APIPort, &fakeNode{PeerID: idOf(t, peer)}) // over IPv4 only
+	n.ListenPort, n.P2pPort = n.P2pPort, process.Ports(t, 1)     // it announces another port
 	expect(t, checkAddresses, m, cfg, Warning, "[::1]:"+strconv.Itoa(cfg.APIPort))
 	m.addresses = m.addresses[1:]
 	expect(t, checkAddresses, m, cfg, Fault, "[::1]:"+strconv.Itoa(cfg.APIPort))
@@ -136,12 +138,12 @@ func TestSeedsAreNodesOfTheSameChain(t *testing.T) {
 	expect(t, checkSeeds, m, cfg, OK, "none given")
 
 	_, peer, _ := cfg.KeyFiles()
-	self := serve(t, 0, &fakeNode{Node: api.Node{PeerID: idOf(t, peer), GenesisHash: g.Hash().String()}})
+	self := serve(t, 0, &fakeNode{PeerID: idOf(t, peer), GenesisHash: g.Hash().String()})
 	const goodID = "12D3KooWPkpUCLLY465dr2SVGiR3ypFuP5ni88BuEAaGtDvKQSZe"
-	good := serve(t, 0, &fakeNode{Node: api.Node{GenesisHash: g.Hash().String(), PeerID: goodID}})
-	waits := serve(t, 0, &fakeNode{Node: api.Node{PeerID: "waits for a genesis"}})
-	other := serve(t, 0, &fakeNode{Node: api.Node{GenesisHash: chain.Hash{1}.String(), ChainID: "devnet"}})
-	walled := serve(t, 0, &fakeNode{Node: api.Node{GenesisHash: g.Hash().String(), P2pPort: process.Ports(t, 1)}})
+	good := serve(t, 0, &fakeNode{GenesisHash: g.Hash().String(), PeerID: goodID})
+	waits := serve(t, 0, &fakeNode{PeerID: "waits for a genesis"})
+	other := serve(t, 0, &fakeNode{GenesisHash: chain.Hash{1}.String(), ChainID: "devnet"})
+	walled := serve(t, 0, &fakeNode{GenesisHash: g.Hash().String(), P2pPort: process.Ports(t, 1)})
 	noAPI, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
@@ -159,8 +161,8 @@ func TestSeedsAreNodesOfTheSameChain(t *testing.T) {
 	}()
 	m.names = map[string]fakeName{"seed": {ips: []netip.Addr{loopback}}}
 	shut := process.Ports(t, 1)
-	neighbour := serve(t, 0, &fakeNode{Node: api.Node{PeerID: "neighbour", ListenPort: good.P2pPort, P2pPort: shut}})
-	mapped := serve(t, 0, &fakeNode{Node: api.Node{PeerID: "mapped", ListenPort: shut, P2pPort: good.P2pPort}})
+	neighbour := serve(t, 0, &fakeNode{PeerID: "neighbour", ListenPort: good.P2pPort, P2pPort: shut})
+	mapped := serve(t, 0, &fakeNode{PeerID: "mapped", ListenPort: shut, P2pPort: good.P2pPort})
 	byID := func(host string, port int, id string) string { return fmt.Sprintf("/%s/tcp/%d/p2p/%s", host, port, id) }
 
 	for name, c := range map[string]struct {

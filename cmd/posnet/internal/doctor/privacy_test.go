@@ -13,7 +13,7 @@ import (
 func TestAnOpenNodeWithAPrivateSeedIsWarned(t *testing.T) {
 	t.Parallel()
 	cfg := newConfig(t)
-	seed := serve(t, 0, &fakeNode{Node: api.Node{PeerID: "seed", Private: true}})
+	seed := serve(t, 0, &fakeNode{PeerID: "seed", Private: true})
 	cfg.Peers = []string{seed.address()}
 	expect(t, checkSeeds, newMachine(), cfg, Warning, "is private, and this node is not")
 
@@ -25,9 +25,9 @@ func TestANewNodeThatIgnoresPrivatePeersIsReported(t *testing.T) {
 	t.Parallel()
 	cfg := newConfig(t)
 	_, peer, _ := cfg.KeyFiles()
-	serve(t, cfg.APIPort, &fakeNode{Node: api.Node{
+	serve(t, cfg.APIPort, &fakeNode{
 		PeerID: idOf(t, peer), Reason: api.ReasonAwaitingChain, Warnings: []api.Warning{{Reason: api.WarningPeersArePrivate}},
-	}})
+	})
 	expect(t, checkNode, newMachine(), cfg, Warning, "takes none from its private peers")
 }
 

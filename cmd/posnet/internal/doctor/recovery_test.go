@@ -16,7 +16,7 @@ func TestANodeThatIsLeftBehindByARecoveryIsTold(t *testing.T) {
 	expect(t, checkRecovery, m, cfg, OK, "none is adopted")
 
 	adopted := &api.RecoveryStatus{Fingerprint: chain.Hash{7}}
-	seed := serve(t, 0, &fakeNode{Node: api.Node{PeerID: "seed", GenesisHash: genesis, Recovery: adopted}})
+	seed := serve(t, 0, &fakeNode{PeerID: "seed", GenesisHash: genesis, Recovery: adopted})
 	cfg.Peers = []string{seed.address()}
 	expect(t, checkRecovery, m, cfg, Fault, "has adopted the recovery "+adopted.Fingerprint.Short()+", and this node has not")
 }

@@ -132,9 +132,9 @@ func TestOnlyBlocksOfTheLiveBranchesCountAsGivenUp(t *testing.T) {
 
 func TestACarriedBlockIsNotGivenUp(t *testing.T) {
 	t.Parallel()
-	record := &recovery.Record{Recovery: chain.Recovery{
+	record := &recovery.Record{
 		Height: 42, AcceptLoss: true, Carried: &chain.Certificate{BlockHash: chain.Hash{3}},
-	}}
+	}
 	for branch, kept := range map[progress.Branch]bool{
 		{Height: 42, Hash: chain.Hash{3}}: true,
 		{Height: 42, Hash: chain.Hash{4}}: false,

@@ -105,7 +105,7 @@ func (o *office) tx(code int, line string, says ...string) string {
 func (o *office) run(line string) (string, error) {
 	prefix := o.dir + string(filepath.Separator)
 	args := []string{"tx", "--node", o.node}
-	for _, arg := range strings.Fields(line) {
+	for arg := range strings.FieldsSeq(line) {
 		args = append(args, strings.ReplaceAll(arg, "@", prefix))
 	}
 	ctx, cancel := context.WithCancel(o.t.Context())

@@ -85,7 +85,7 @@ func (s *txFlags) send(cmd *cobra.Command, r request) (err error) {
 
 // order makes an order of a transaction and the flags, and refuses flags that contradict each other.
 func (s *txFlags) order(tx chain.Tx) (payer.Order, error) {
-	order := payer.Order{Name: s.once, Tx: tx, Nonce: s.nonce, Terms: payer.Terms{ProposeAs: s.proposeAs()}}
+	order := payer.Order{Name: s.once, Tx: tx, Nonce: s.nonce, ProposeAs: s.proposeAs()}
 	if s.again {
 		order.Again = []byte{0}
 	}

@@ -41,7 +41,7 @@ type handedOver struct {
 }
 
 func (c handedOver) Stat() network.ConnStats {
-	return network.ConnStats{Stats: network.Stats{Extra: map[any]any{handedOver{}: c.dir}}}
+	return network.ConnStats{Extra: map[any]any{handedOver{}: c.dir}}
 }
 
 // IsInbound reports whether the peer has dialled a connection. Unlike the host, it also knows that for the connections of
