@@ -1,16 +1,20 @@
-package archivepods
+package archivepods_test
 
 import (
 	"fmt"
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/posnet/posnet/controllers/internal/archivepods"
 )
 
+type Network = archivepods.Network
+
 // pods have their blocks from the given heights on.
-func pods(firsts ...int64) (list []Pod) {
+func pods(firsts ...int64) (list []archivepods.Pod) {
 	for i, first := range firsts {
-		list = append(list, Pod{Name: fmt.Sprintf("web-%d", i), Ordinal: int32(i), First: first})
+		list = append(list, archivepods.Pod{Name: fmt.Sprintf("web-%d", i), Ordinal: int32(i), First: first})
 	}
 	return list
 }

@@ -1,4 +1,4 @@
-package kube
+package kube_test
 
 import (
 	"encoding/json"
@@ -6,8 +6,8 @@ import (
 	"testing"
 
 	networkingv1 "k8s.io/api/networking/v1"
-	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
+	"github.com/posnet/posnet/controllers/internal/fakecluster"
 	"github.com/posnet/posnet/hack/testing/require"
 )
 
@@ -21,19 +21,26 @@ const (
 // With another hash, an upgrade of the operator would write every adjusted object again.
 func TestWhatRelease090RecordedAsAdmittedIsNoDifference(t *testing.T) {
 	t.Parallel()
-	manifest, live := &unstructured.Unstructured{}, &networkingv1.Ingress{}
+	manifest, live := &networkingv1.Ingress{}, &networkingv1.Ingress{}
 	for file, into := range map[string]any{releasedManifest: manifest, releasedAdmitted: live} {
 		text, err := os.ReadFile(file)
 		require.NoError(t, err)
 		require.NoError(t, json.Unmarshal(text, into))
 	}
+	clear(manifest.Annotations) // Apply adds the hash of the manifest
+	live.ResourceVersion = ""
 
-	if at, err := differingPath(manifest, live); err != nil || at != "" {
-		t.Errorf("got a difference at %q, %v; want none", at, err)
+	w := fakecluster.New(t, fakecluster.OnePod)
+	require.NoError(t, w.API.Create(t.Context(), live))
+	objects := fakecluster.ObjectsOf(w.Operator(), w.Network())
+
+	if found, err := objects.Apply(t.Context(), manifest); err != nil || len(found) > 0 || w.Writes > 0 {
+		t.Fatalf("got %d writes, %v and %v; want none", w.Writes, found, err)
 	}
 
 	live.Spec.Rules[0].Host = "edited.example.com"
-	if at, err := differingPath(manifest, live); err != nil || at == "" {
-		t.Errorf("got a difference at %q, %v; want that of the edited host", at, err)
+	require.NoError(t, w.API.Update(t.Context(), live))
+	if _, err := objects.Apply(t.Context(), manifest); err != nil || w.Writes == 0 {
+		t.Errorf("got %d writes and %v; want that the edited host is reverted", w.Writes, err)
 	}
 }

@@ -1,4 +1,4 @@
-package restoring
+package restoring_test
 
 import (
 	"encoding/json"
@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/controllers/internal/restoring"
 )
 
 func TestAStoredHoldKeepsItsFormat(t *testing.T) {
@@ -46,7 +47,7 @@ func TestOnlyARestoreThatBeginsNowHoldsAnything(t *testing.T) {
 			c.in.Spec, c.in.Genesis, c.in.Stored = &v1alpha1.RestoreSpec{GenesisHash: "g"}, "g", true
 			c.access.Declared = true
 
-			s := Decide(c.in).WithHold(c.in, c.access)
+			s := restoring.Decide(c.in).WithHold(c.in, c.access)
 			if s.HoldsDeliveries() != c.held || (s.ClientsWait() != "") != c.held {
 				t.Errorf("the status is %+v, want a hold: %t", s.Status, c.held)
 			}
@@ -57,7 +58,7 @@ func TestOnlyARestoreThatBeginsNowHoldsAnything(t *testing.T) {
 func TestARefusedRehearsalReleasesNothing(t *testing.T) {
 	t.Parallel()
 	in := Input{Spec: &v1alpha1.RestoreSpec{Rehearsal: true}, Record: &Record{Height: 7}, Stored: true, Quorum: true}
-	s := Decide(in).WithHold(in, Access{Hold: &Hold{Height: 7}})
+	s := restoring.Decide(in).WithHold(in, Access{Hold: &Hold{Height: 7}})
 	if !s.HoldsDeliveries() || s.Status.Rehearsal || s.Problems[0].Reason != v1alpha1.ReasonRestoreRefused {
 		t.Errorf("got %+v with the status %+v", s, s.Status)
 	}

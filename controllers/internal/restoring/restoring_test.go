@@ -1,4 +1,4 @@
-package restoring
+package restoring_test
 
 import (
 	"slices"
@@ -6,6 +6,16 @@ import (
 	"testing"
 
 	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/controllers/internal/restoring"
+)
+
+// These keep the rows of the tables short.
+type (
+	Access = restoring.Access
+	Hold   = restoring.Hold
+	Input  = restoring.Input
+	Pod    = restoring.Pod
+	Record = restoring.Record
 )
 
 func TestOnlyANetworkWithoutTheLedgerIsFilled(t *testing.T) {
@@ -33,7 +43,7 @@ func TestOnlyANetworkWithoutTheLedgerIsFilled(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			c.in.Spec, c.in.Genesis, c.in.Stored = &v1alpha1.RestoreSpec{GenesisHash: "g"}, "g", true
-			s := Decide(c.in)
+			s := restoring.Decide(c.in)
 
 			var message string
 			for _, p := range s.Problems {
@@ -95,7 +105,7 @@ func TestAStalePodBlocksNoRestore(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			c.in.Spec, c.in.Genesis, c.in.Stored = &v1alpha1.RestoreSpec{GenesisHash: "g", Before: c.before}, "g", true
-			s := Decide(c.in)
+			s := restoring.Decide(c.in)
 
 			var record uint64
 			if s.Record != nil {
