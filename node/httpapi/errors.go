@@ -105,8 +105,8 @@ func asAPIError(err error) *apiError {
 	return fail(api.CodeInternal, "the node failed to answer; its log has the reason under this request's X-Request-Id")
 }
 
-// useEntries refuses a request whose answer would miss payments. Clients stop at bad_parameter and show its message,
-// unless that has the words "unknown parameter": then they take the node for an old one, and wait for another.
+// useEntries refuses a request whose answer would miss payments. Clients stop at bad_parameter and show its message.
+// It must not say "unknown parameter", or the Go client of 0.11.0 takes the node for an old one, and waits for another.
 func useEntries(reason string) *apiError {
 	return fail(api.CodeBadParameter, reason+": read payments with "+BasePath+"/entries, or with the entries of a client library")
 }

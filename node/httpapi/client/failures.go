@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"net"
 	"slices"
-	"strings"
 
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
@@ -138,7 +137,7 @@ func onlyThisNode(err error) bool {
 	if strange, ok := errors.AsType[*unexpectedResponse](err); ok {
 		return !strange.passes()
 	}
-	if lacksRequest(err) || errors.Is(err, ErrTooOld) || connection.IsCertificateError(err) {
+	if lacksRoute(err) || errors.Is(err, ErrTooOld) || connection.IsCertificateError(err) {
 		return true
 	}
 	return errors.Is(err, errNoHistory) || errors.Is(err, errMayBeSent) || isOtherChain(err) || errors.Is(err, errMissedLoss)
@@ -147,16 +146,6 @@ func onlyThisNode(err error) bool {
 // lacksRoute reports whether a node has answered that it does not know the path or the method.
 func lacksRoute(err error) bool {
 	return Code(err) == api.CodeNotFound || Code(err) == api.CodeMethodNotAllowed
-}
-
-// lacksRequest reports whether the node is of a release that does not know the path, the method or a parameter.
-func lacksRequest(err error) bool {
-	e, ok := errors.AsType[*Error](err)
-	if !ok {
-		return false
-	}
-	lacksParameter := e.Code == api.CodeBadParameter && strings.Contains(e.Message, ": unknown parameter")
-	return lacksRoute(err) || lacksParameter
 }
 
 // sameEverywhere reports whether an error ends a call without a request to another node.

@@ -230,10 +230,7 @@ func TestACallThatTimesOutNamesTheLastCause(t *testing.T) {
 
 func TestANodeThatCannotAnswerDoesNotOutrankTheOutageOfOneThatCan(t *testing.T) {
 	t.Parallel()
-	unknownParameter := node(http.StatusBadRequest, `{"error":{"code":"bad_parameter","message":"asset: unknown parameter"}}`)
-	for name, unable := range map[string]behaviour{
-		"pruned": refusing(api.CodePruned), "not_found": refusing(api.CodeNotFound), "unknown parameter": unknownParameter,
-	} {
+	for name, unable := range map[string]behaviour{"pruned": refusing(api.CodePruned), "not_found": refusing(api.CodeNotFound)} {
 		for _, outage := range []behaviour{down, outages["a proxy without a route"], untrusted} {
 			inScene(t, two, func(s *scene) {
 				_, err := s.Status(s.t.Context())

@@ -53,7 +53,7 @@ func (r *record) note(path string, err error) {
 }
 
 func showsWorkingNode(err error) bool {
-	return err == nil || Refused(err) && isOwnCode(Code(err)) && Code(err) != api.CodeUnauthorized && !lacksRequest(err)
+	return err == nil || Refused(err) && isOwnCode(Code(err)) && Code(err) != api.CodeUnauthorized && !lacksRoute(err)
 }
 
 // isOwnCode tells the codes of nodes from those of a gateway whose errors have the same shape.
