@@ -175,11 +175,15 @@ Or open the request at the desk, choose "Approve with a key file", and pick %s.
 `, s.approveCommand(d.nodeFlag()...), terminal.Line(filepath.Join(d.dir, keyFile("Ben"))))
 	}
 
-	fmt.Fprintf(d.out, `
+	if initialProtocol(d.dir) < chain.Version4 {
+		fmt.Fprint(d.out, "\nThis demo began before the chain recorded invoices. For one that refuses a duplicate, delete its directory.\n")
+	} else {
+		fmt.Fprintf(d.out, `
 %s has paid %s's invoice %q. Try to pay it again, and the chain refuses:
 
   %s
 `, paidInvoice.from, paidInvoice.to, paidInvoice.memo, s.payTwiceCommand(d.nodeFlag()...))
+	}
 
 	fmt.Fprintf(d.out, `
 desk      http://Ben:%s@%s
