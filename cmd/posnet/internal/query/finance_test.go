@@ -48,7 +48,7 @@ func TestQueriesOfPOSHintAtOtherAssets(t *testing.T) {
 		clitest.Shows(t, b.query(append(strings.Fields(query), supplier)...), "the account has 420.50 EURB.3.0\n", command)
 	}
 	clitest.Shows(t, b.query("statement", supplier, "--month", "2026-01"), command+" --month 2026-01\n")
-	clitest.Shows(t, b.query("account", m.Worker.Address.String()), "--asset NAME\n")
+	clitest.Shows(t, b.query("account", m.Worker.Address.String()), "--asset ID\n")
 
 	for _, output := range []string{
 		b.query("account", supplier, "-o", "json"),

@@ -37,17 +37,17 @@ func (h assetHint) write(w io.Writer, flags ...string) {
 	if len(h.others.Balances) == 0 {
 		return
 	}
-	name := "NAME"
+	id := "ID"
 	if len(h.others.Balances) == 1 {
-		name = h.others.Balances[0].Asset
+		id = h.others.Balances[0].Asset
 	}
 
-	command := slices.Concat([]string{"posnet", "query", "statement", h.account.String(), "--asset", name}, flags)
+	command := slices.Concat([]string{"posnet", "query", "statement", h.account.String(), "--asset", id}, flags)
 	for _, line := range []string{
 		"besides POS, the account has " + h.others.List(amountOf),
 		"for a statement, run: " + terminal.Command(command...),
 		"anyone can send an asset that looks like another; for its issuer, run: " +
-			terminal.Command("posnet", "query", "asset", name),
+			terminal.Command("posnet", "query", "asset", id),
 	} {
 		_ = cli.Printf(w, "posnet: hint: %s", line) // the command's own output is complete
 	}

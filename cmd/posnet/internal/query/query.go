@@ -160,7 +160,7 @@ func showNode(w io.Writer, n *api.Node) {
 	cli.Row(w, "chain", n.ChainID)
 	cli.Row(w, "genesis", n.GenesisHash)
 	cli.Row(w, "height", n.Height)
-	cli.Row(w, "protocol", protocolText(n.Protocol))
+	cli.Row(w, "protocol", protocolText(n.Protocol, n.Height))
 	showAdopted(w, n.Recovery)
 	if n.RefusedRecovery != nil {
 		cli.Row(w, "not adopted", n.RefusedRecovery.Message)
@@ -187,8 +187,8 @@ func showNode(w io.Writer, n *api.Node) {
 	})) // those that the message already has
 }
 
-// protocolText is the protocol version of the chain, and the newer versions that the node supports and signals.
-func protocolText(p *api.Protocol) string {
+// protocolText is the protocol version of the chain, and the newer versions that a node at a height supports and votes for.
+func protocolText(p *api.Protocol, height uint64) string {
 	if p == nil {
 		return "1"
 	}
@@ -200,7 +200,11 @@ func protocolText(p *api.Protocol) string {
 		text += fmt.Sprintf("; the node supports version %d", p.Known)
 	}
 	if p.Upgrade > 0 {
-		text += fmt.Sprintf(", and signals the next one from block %d on", p.Upgrade)
+		text += fmt.Sprintf(", and votes for the next one from block %d on", p.Upgrade)
+	}
+	if p.Upgrade > 0 && p.Upgrade <= height {
+		text += fmt.Sprintf(". That block has passed, so it votes against version %d: "+
+			"give a quorum of the nodes this setting, or remove it", p.Version)
 	}
 	return text
 }
