@@ -21,7 +21,7 @@ from .records import parse_time
 from .transactions import Transaction
 
 _LOOKUP_TIMEOUT = 3  # seconds to look for the earlier payment, which only improves the error
-_WAYS_ON = "If this is another payment, add its period or instalment to the memo, or give the option 'again'"
+_WAYS_ON = "If this is another payment, add its period or instalment to the memo, or give again=True"
 
 
 def invoice_of(payment: EncodedPart, name_reference: bytes) -> str | None:

@@ -47,8 +47,8 @@ func (p *Run) withAdvice(refusal error) error {
 		return fmt.Errorf("%w.\n%s", refusal, p.wayOn(p.restOfSameFile(payer.RunOpen)))
 	}
 	if p.job.SkipPaid != nil {
-		return fmt.Errorf("%w.\nThose rows were not left out. That needs one other name to have paid exactly the file's sum for the "+
-			"invoice, and a node that has the blocks since then", refusal)
+		return fmt.Errorf("%w.\nThose rows were not left out. Either their invoices were paid with another sum than the file's, "+
+			"or under several names, or no node has the blocks since then. Compare them with the statement, and remove what is paid", refusal)
 	}
 	return refusal
 }
