@@ -124,9 +124,11 @@ func refusedAfter(fault behaviour, options ...option) func(*scene) {
 
 		// A withheld transaction leaves its ticket unused, so only the client's memory shows that it may have been accepted.
 		for name, accept := range map[string]behaviour{"delivered": s.honest, "withheld": s.chain.withholding} {
-			refusal := newEvent()
-			second := s.gateway(on(submissions, firing(refusal, lagging), lagging))
-			s.front.become(on(submissions, on(before(refusal), lost(accept, fault), s.honest), s.honest))
+			// The second node waits its turn: a client that finds the first one slow would submit only there, and be rightly refused.
+			taken, refusal := newEvent(), newEvent()
+			waiting := held(newEvent(), taken, on(submissions, firing(refusal, lagging), lagging))
+			second := s.gateway(on(submissions, waiting, on(accountReads, waiting, lagging)))
+			s.front.become(on(submissions, on(before(refusal), lost(firing(taken, accept), fault), s.honest), s.honest))
 
 			o := s.order(name)
 			c := s.caller(append(options, via(s.front, second))...)
