@@ -145,9 +145,6 @@ func samples() []sample {
 	}
 }
 
-//go:fix inline
-func ptr[T any](v T) *T { return new(v) }
-
 func TestEncodingsAreWhatTheyEverWere(t *testing.T) {
 	t.Parallel()
 	var b strings.Builder

@@ -274,9 +274,6 @@ func mustID(t *testing.T) PeerID {
 	return IDOf(newKey(t).Public())
 }
 
-//go:fix inline
-func ptr[T any](v T) *T { return new(v) }
-
 func TestTooManyRequestsAtOnceAreAFlood(t *testing.T) {
 	t.Parallel()
 	n := start(t, func(c *Config) { c.Blocks = chainOf{tip: 3, size: 10} })
